@@ -4,6 +4,7 @@
 import type { Env } from '../../src/env/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
+import type { WriteLink } from '../../src/librados/contract/write-link.ts'
 import {
   type CallOptions,
   type CommandResult,
@@ -32,7 +33,6 @@ import {
   type Watch,
   type Watcher,
   type WatchHandlers,
-  type WriteLink,
   type WriteOp,
   type WriteOptions,
   type WriteResult,

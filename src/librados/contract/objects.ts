@@ -1,6 +1,7 @@
 // Arguments and results of operations on objects: data, attributes, omaps, snapshots, watchers and locks.
 import type { Chunks, ResultFields } from '../../base/mod.ts'
 import type { RadosError, WaitOptions } from './calls.ts'
+import type { WriteLink } from './write-link.ts'
 
 /** Data to write. It is not copied, so do not modify it until the call has settled. A list of chunks is written as their concatenation. */
 export type Payload = Uint8Array | Chunks
@@ -74,15 +75,6 @@ export interface WriteOptions {
   mtimeNs?: number | undefined
   /** @internal Only for a pool whose `pipelinesLinks` is set. */
   link?: WriteLink | undefined
-}
-/**
- * @internal Stands for one write, so that later writes can follow it. A follower takes effect only after its leader has taken effect, even
- * across a power cut, so the caller need not wait for the leader. If the leader fails, the follower fails with ECANCELED, and its outcome
- * is unknown if that of the leader is.
- */
-export interface WriteLink {
-  /** The link of a write that has been submitted. */
-  readonly leader?: WriteLink | undefined
 }
 export interface WriteResult {
   /** The object's user version after the write. */

@@ -1,8 +1,9 @@
 // The links between writes (`WriteLink`). A follower is sent beside its leader once, if their OSD can keep the order
 // (src/osd/clients/leader.ts). Otherwise, and for every resend, it waits for the leader's reply. It fails if the leader fails.
 import type { OSDMap } from '../../maps/mod.ts'
+import type { WriteLink } from '../contract/write-link.ts'
 import type { OsdPort, OsdSession } from '../ports/osds.ts'
-import { RadosError, type WriteLink } from '../types.ts'
+import { RadosError } from '../types.ts'
 import type { ObjectOp } from './pending.ts'
 
 /** An OSD of an earlier release would ignore the link. */

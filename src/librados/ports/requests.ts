@@ -1,7 +1,8 @@
 // The requests that the Objecter accepts and passes to an OSD session.
 import type { pb } from '../../../proto/mod.ts'
 import type { Chunks } from '../../base/mod.ts'
-import type { CallOptions, SnapContext, WriteLink } from '../types.ts'
+import type { WriteLink } from '../contract/write-link.ts'
+import type { CallOptions, SnapContext } from '../types.ts'
 
 /** A step of an operation. Its payload is the next `dataLen` bytes of the request's data. */
 export type WireOp = Partial<pb.Op> & { code: number }

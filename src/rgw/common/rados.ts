@@ -1,13 +1,12 @@
 // The gateway's pools, and the options of its writes.
 import { SepiolaError } from '../../base/mod.ts'
-import type { IoCtx, WriteLink, WriteOp } from '../../librados/mod.ts'
+import type { IoCtx, WriteOp } from '../../librados/mod.ts'
 import { type ClusterKind, clusterKindOf, formatSourceOf, type RgwRados } from './cluster.ts'
 import { FormatGate } from './format-gate.ts'
 import { LostRecords } from './lost-records.ts'
 import { gatewayApplication, gatewayPoolName, gatewayPoolNames, type PoolRole } from './pool-names.ts'
 
-/** @internal */
-export type { IoCtx, RgwRados, WriteLink, WriteOp }
+export type { IoCtx, RgwRados, WriteOp }
 
 /**
  * Options for the small records that a deletion writes, or that finish a change which the cluster has accepted. Without it nothing could be

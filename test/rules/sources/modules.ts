@@ -116,6 +116,7 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: [
       'types.ts',
       'contract/local.ts',
+      'contract/write-link.ts',
       'call-limits.ts',
       'objecter/cookies.ts',
       'objecter/obstacles.ts',

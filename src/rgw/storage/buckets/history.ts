@@ -14,9 +14,10 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { unless } from '../../../base/mod.ts'
+import type { WriteLink } from '../../../librados/contract/write-link.ts'
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode } from '../../common/errors.ts'
-import { EVEN_IF_FULL, type WriteLink, type WriteOp } from '../../common/rados.ts'
+import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { openHead } from './heads.ts'
 import { decodeRecord, encodeRecord, entryOf, headName, historyName, versionHeadName } from './layout.ts'

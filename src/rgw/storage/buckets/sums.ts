@@ -4,7 +4,8 @@
 // other write, such as that of an earlier release, sets the current time, and thus invalidates the sums in the same operation.
 import { pb } from '../../../../proto/mod.ts'
 import { unlessMalformed } from '../../../base/mod.ts'
-import { EVEN_IF_FULL, type WriteLink, type WriteOp } from '../../common/rados.ts'
+import type { WriteLink } from '../../../librados/contract/write-link.ts'
+import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { decodeRecord, encodeRecord } from './layout.ts'
 

@@ -1,7 +1,8 @@
 // Linked writes: a follower takes effect only after its leader, whether the OSD or the client has to keep that order.
 import { expect, test } from 'vitest'
 import { NEWEST_FORMAT } from '../../../../src/base/mod.ts'
-import type { WriteLink, WriteOp } from '../../../../src/librados/mod.ts'
+import type { WriteLink } from '../../../../src/librados/contract/write-link.ts'
+import type { WriteOp } from '../../../../src/librados/mod.ts'
 import { cleanCluster, codeOf } from '../harness.ts'
 
 const NAMES = ['a', 'b', 'c']

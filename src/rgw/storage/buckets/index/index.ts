@@ -10,8 +10,9 @@
 
 import type { pb } from '../../../../../proto/mod.ts'
 import { allEnded, SepiolaError } from '../../../../base/mod.ts'
+import type { WriteLink } from '../../../../librados/contract/write-link.ts'
 import { isCode, S3Error } from '../../../common/errors.ts'
-import { EVEN_IF_FULL, type WriteLink } from '../../../common/rados.ts'
+import { EVEN_IF_FULL } from '../../../common/rados.ts'
 import { type OnOthers, type Tally, threadsOf } from '../../../common/threads/mod.ts'
 import { logFailedRepair, type StoreContext } from '../context.ts'
 import { abandonedKey, type Bucket, EPOCH_XATTR, epochValue, type Head, pendingName, uploadKey } from '../layout.ts'

@@ -6,8 +6,9 @@
 // session's record is removed once the entry of every such PUT is durable.
 
 import { pb } from '../../../../../proto/mod.ts'
+import type { WriteLink } from '../../../../librados/contract/write-link.ts'
 import { isCode, S3Error } from '../../../common/errors.ts'
-import { EVEN_IF_FULL, type WriteLink } from '../../../common/rados.ts'
+import { EVEN_IF_FULL } from '../../../common/rados.ts'
 import { type Tally, type Threads, threadsOf } from '../../../common/threads/mod.ts'
 import { newTag, type StoreContext } from '../context.ts'
 import {

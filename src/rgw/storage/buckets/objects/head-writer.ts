@@ -1,7 +1,8 @@
 // Replaces and removes the heads of an unversioned bucket, each in one guarded operation.
 import { pb } from '../../../../../proto/mod.ts'
+import type { WriteLink } from '../../../../librados/contract/write-link.ts'
 import { isCode } from '../../../common/errors.ts'
-import { EVEN_IF_FULL, type WriteLink, type WriteOp } from '../../../common/rados.ts'
+import { EVEN_IF_FULL, type WriteOp } from '../../../common/rados.ts'
 import type { StoreContext } from '../context.ts'
 import { tagValue } from '../heads.ts'
 import type { Outcome } from '../index/index.ts'
