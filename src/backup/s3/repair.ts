@@ -1,11 +1,22 @@
 // Repairs a damaged version of an S3 object from a backup. The tag of a PUT is unique, and its bytes never change, so a saved version with
 // the same tag has the current data. Only the damaged RADOS objects are written, and the version keeps its ID, date, metadata and lock.
-import { joinChunks, mapAheadAndDrain, SepiolaError } from '../../base/mod.ts'
+import { joinChunks, mapAheadAndDrain, SepiolaError, unless } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
 import type { DamageEntry } from '../../locate/mod.ts'
 import { openUnchecked } from '../../rgw/service/admin/open-store.ts'
 import type { Store } from '../../rgw/service/store.ts'
-import { type Bucket, garbageAmong, headName, headOf, lossOf, openHead, readHistory, removeLoss, tagOf } from '../../rgw/stored-format.ts'
+import {
+  type Bucket,
+  garbageAmong,
+  headName,
+  headOf,
+  lossOf,
+  openHead,
+  readHistory,
+  removeLoss,
+  tagOf,
+  UnrepairedLoss,
+} from '../../rgw/stored-format.ts'
 import { ifReadable, isDamage, isUnreadable } from '../errors.ts'
 import { listedEntry, storeOn } from '../gateway-store.ts'
 import type { Repair, RestoreContext, SectionReader } from '../section.ts'
@@ -146,7 +157,8 @@ async function replaceByEarlier(
     // A gateway would find this damaged garbage only within half a minute.
     await store.index.flush(bucket)
     const oids = entry.objects.map((object) => object.oid)
-    for await (const logged of garbageAmong(store.context, store.gc, oids, true)) await store.gc.take(logged)
+    for await (const logged of garbageAmong(store.context, store.gc, oids, true))
+      await unless(store.gc.take(logged), (error) => error instanceof UnrepairedLoss)
   } finally {
     await store.stop()
   }

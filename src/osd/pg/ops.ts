@@ -214,13 +214,20 @@ export class PgOps {
     this.answer(op, interval, rval, undefined, [])
   }
   #discard(op: ClientOp, state: ObjectState, interval: PgInterval): void {
-    if (!this.#refuseFenced(op, interval)) {
+    if (!this.#sendBackFollower(op) && !this.#refuseFenced(op, interval)) {
       const plan = planDiscard(this.#pg, op, interval)
       this.#pg.writes.submit(interval, state, plan, () =>
         this.answerVersion(op, interval, 0, plan.entry.version, plan.entry.userVersion, []),
       )
     }
     state.release(true)
+  }
+
+  /** Sends a linked write back to its client, unless this OSD can keep it behind its leader. @returns whether it did. */
+  #sendBackFollower(op: ClientOp): boolean {
+    if (!op.leader || (this.#pg.core.actingBackfill.length === 1 && op.leader.isOrdered())) return false
+    if (this.#all.delete(op)) this.#retarget(op)
+    return true
   }
 
   /** Whether the stored object has the same name and hash as the operation's, but a different locator key. */
@@ -387,8 +394,7 @@ export class PgOps {
       pg.host.holds.delay(core.pg.pool) ??
       pg.host.disk.delay(op.need, bytes, core.actingBackfill.map(osdOf), pg.host.whoami)
     if (delay) return delay.then(() => (interval === pg.interval ? this.#order(op, state, interval, context, ran, shardData) : undefined))
-    if (op.leader && !(core.actingBackfill.length === 1 && op.leader.isOrdered())) {
-      if (this.#all.delete(op)) this.#retarget(op)
+    if (this.#sendBackFollower(op)) {
       state.release(true)
       return
     }

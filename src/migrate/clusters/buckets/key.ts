@@ -6,6 +6,7 @@ import { absent } from '../../../librados/mod.ts'
 import type { Store } from '../../../rgw/service/store.ts'
 import {
   type Bucket,
+  dropReference,
   headName,
   headOf,
   historyName,
@@ -202,7 +203,11 @@ export class KeyCopier {
     await (entry ? index.reconcile(to.bucket, key, newTag(context)) : index.build(to.bucket, [key]))
     if (expiryMs > 0) await expirer.schedule(to.bucket, key, expiryMs)
     const obsolete = writing.stripes.filter(([pool, tag]) => !kept.has(`${pool}/${tag}`))
-    await forEachLimit(stripesIn(to, obsolete), OBJECTS_AT_A_TIME, remove)
+    // A client of the target may have made a copy that shares these stripes.
+    await forEachLimit(obsolete, OBJECTS_AT_A_TIME, (stripes) => {
+      const [, tag, , share] = stripes
+      return dropReference(context, to.bucket.id, { tag, share }, () => forEachLimit(stripesIn(to, [stripes]), OBJECTS_AT_A_TIME, remove))
+    })
 
     const { digest } = await stateOf(this.#job, to, key)
     await this.#table.set(key, digest === undefined ? undefined : { source: source.digest, target: digest })

@@ -8,7 +8,15 @@ import { S3Error } from '../../common/errors.ts'
 import { garbageAmong, namesIn } from '../../storage/buckets/gc/early.ts'
 import type { OpenedObject } from '../../storage/buckets/heads.ts'
 import { clientVersionId, namedIn, readHistory } from '../../storage/buckets/history.ts'
-import { type Bucket, keyOfHead, type Piece, splitHeadName, stripePrefix, stripePrefixOf } from '../../storage/buckets/layout.ts'
+import {
+  type Bucket,
+  keyOfHead,
+  type Piece,
+  REFERENCES_PREFIX,
+  splitHeadName,
+  stripePrefix,
+  stripePrefixOf,
+} from '../../storage/buckets/layout.ts'
 import { type Loss, lossOf, versionOfLoss } from '../../storage/buckets/losses.ts'
 import { pieceOf } from '../../storage/buckets/objects/multipart.ts'
 import { extentsOf } from '../../storage/buckets/stripes/extents.ts'
@@ -61,7 +69,7 @@ async function attempt(search: OwnerSearch<never>, step: () => Promise<unknown>)
 
 /** Returns the ID of the bucket that a name of the gateway's data or index begins with. */
 function bucketIdOf(oid: string): string {
-  if (oid.startsWith('.refs.')) return bucketIdOf(oid.slice('.refs.'.length))
+  if (oid.startsWith(REFERENCES_PREFIX)) return bucketIdOf(oid.slice(REFERENCES_PREFIX.length))
   if (oid.startsWith('.dir.')) return oid.slice(5, oid.indexOf('.', oid.indexOf('.', 5) + 1))
   return oid.slice(oid.startsWith('.ver.') ? 5 : 0, oid.indexOf('_'))
 }

@@ -5,7 +5,7 @@ import { isCode } from '../../common/errors.ts'
 import { hasLapsed } from '../../storage/buckets/context.ts'
 import { pendingEntries } from '../../storage/buckets/index/index.ts'
 import { readFirst } from '../../storage/buckets/index/shards/read.ts'
-import { type Bucket, type DirEntry, decodeRecord, stripePrefixOf } from '../../storage/buckets/layout.ts'
+import { type Bucket, type DirEntry, decodeRecord, REFERENCES_PREFIX, stripePrefixOf } from '../../storage/buckets/layout.ts'
 import type { Store } from '../store.ts'
 
 export interface NamedVersion {
@@ -25,6 +25,8 @@ const sorted = <T extends NamedVersion>(list: readonly T[]): T[] => list.toSorte
 export class Findings {
   /** The versions that their histories had lost. */
   readonly restored: NamedVersion[] = []
+  /** The objects and uploads whose references to shared data were lost. */
+  readonly reshared: NamedVersion[] = []
   /** The listed versions whose heads no longer exist. */
   readonly lost: NamedVersion[] = []
   /** The keys that may need a repair, but that a client was changing. */
@@ -39,11 +41,12 @@ export class Findings {
     this.beforeRemoval = beforeRemoval
   }
 
-  /** A later finding about the same RADOS object replaces an earlier finding, unless they name different objects that share a stripe. */
+  /** A later finding about the same RADOS object replaces an earlier finding, unless they name different objects that share data. */
   addDamage(versions: readonly DamagedVersion[]): void {
     for (const version of versions) {
       const { name, instance, rados_object: oid } = version
-      const id = stripePrefixOf(oid) === undefined ? oid || name : JSON.stringify([oid, name, instance])
+      const mayBeShared = stripePrefixOf(oid) !== undefined || oid.startsWith(REFERENCES_PREFIX)
+      const id = mayBeShared ? JSON.stringify([oid, name, instance]) : oid || name
       if (name !== '' || !this.#damaged.has(id)) this.#damaged.set(id, version)
     }
   }
@@ -65,6 +68,7 @@ export class Findings {
     damaged_objects?: DamagedVersion[]
     lost_objects?: NamedVersion[]
     restored_versions?: NamedVersion[]
+    restored_references?: NamedVersion[]
     busy_objects?: string[]
   } {
     const all = [...this.#damaged.values()]
@@ -74,6 +78,7 @@ export class Findings {
       ...(damaged.length > 0 && { damaged_objects: sorted(damaged) }),
       ...(this.lost.length > 0 && { lost_objects: sorted(this.lost) }),
       ...(this.restored.length > 0 && { restored_versions: sorted(this.restored) }),
+      ...(this.reshared.length > 0 && { restored_references: sorted(this.reshared) }),
       ...(this.busy.size > 0 && { busy_objects: [...this.busy].sort() }),
     }
   }

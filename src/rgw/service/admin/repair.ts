@@ -123,6 +123,9 @@ export async function repairBuckets(store: Store, options: Omit<CheckOptions, 'f
       buckets.set(name, await checkBucket(store, name, { ...options, fix: true, heads: true }))
     })
   }
+  // Only a copy shows that a record of references is lost. The original is added to the new record by a second pass.
+  if ([...buckets.values()].some((result) => 'restored_references' in result))
+    for (const name of [...buckets.keys()]) await attempt(name, () => checkBucket(store, name, { ...options, fix: true, heads: true }))
   if (restored.length === lost.size) await lostRecords.noteRepaired(losses, BUCKET_NAMES)
   const isComplete = restored.length === lost.size && ![...buckets.values()].some((result) => 'error' in result)
   if (isComplete) await lostRecords.noteRepaired(losses, REFERENCES)

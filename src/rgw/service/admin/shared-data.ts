@@ -46,15 +46,19 @@ export async function checkReferences(
   { fix, findings, instance }: { readonly fix: boolean; readonly findings: Findings; readonly instance: string },
 ): Promise<void> {
   const { context } = store
+  let isRestored = false
   for (const piece of pieces) {
     if (!(await lacksReference(context, owner.bucketId, piece))) continue
     // A client may have deleted the owner meanwhile.
-    if (!(await sharerOf(store, owner, piece.tag ?? ''))) return
-    if (fix) await restoreReference(context, { owner, piece })
-    else {
+    if (!(await sharerOf(store, owner, piece.tag ?? ''))) break
+    if (fix) {
+      await restoreReference(context, { owner, piece })
+      isRestored = true
+    } else {
       const record = referencesName(stripePrefix(owner.bucketId, piece))
       const reason = 'the reference to data that copies share is lost; restore it with --fix before you delete any of them'
       findings.addDamage([{ name: owner.key, instance, upload_id: owner.uploadId ?? '', rados_object: record, reason }])
     }
   }
+  if (isRestored) findings.reshared.push({ name: owner.key, instance })
 }

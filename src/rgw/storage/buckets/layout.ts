@@ -79,8 +79,9 @@ export function stripeOf(bucketId: string, piece: Piece, stripe: number): string
   return stripeName(id.bucketId, id.tag, stripe)
 }
 export const stripePrefix = (bucketId: string, piece: Piece): string => stripeOf(bucketId, piece, 0).slice(0, -1)
+export const REFERENCES_PREFIX = '.refs.'
 /** The object in the index pool that lists the pieces which share the stripes with this prefix. */
-export const referencesName = (prefix: string): string => `.refs.${prefix.slice(0, -1).replace('__shadow', '')}`
+export const referencesName = (prefix: string): string => REFERENCES_PREFIX + prefix.slice(0, -1).replace('__shadow', '')
 export const uploadName = (bucketId: string, key: string, uploadId: string): string => `${bucketId}_${escaped(key)}.${uploadId}`
 
 /** The object whose omap lists a user's buckets. It cannot collide with a user record, because a user ID cannot contain '/'. */

@@ -16,6 +16,8 @@ test('copies that share their data are migrated, compared and deleted one by one
   }
   const options = { rgw: 1, options: { ...S3_OPTIONS, rgw_copy_share_above_bytes: 0 } }
   const [source, target] = await migrated({ ...kinds.buckets, options, fill })
+  const read = async (Bucket: string, Key: string): Promise<Buffer> =>
+    Buffer.from((await (await target.s3().getObject({ Bucket, Key })).Body?.transformToByteArray()) ?? [])
   const stripesIn = async (site: Site): Promise<number> => {
     const store = await site.store()
     await collectEarly(store.context, store.gc)
@@ -26,9 +28,14 @@ test('copies that share their data are migrated, compared and deleted one by one
   }
   expect([await stripesIn(source), await stripesIn(target)]).toEqual([4, 12])
 
+  await target.s3().createBucket({ Bucket: 'own' })
+  await target.s3().copyObject({ Bucket: 'own', Key: 'd', CopySource: `${Bucket}/a` })
   for (const Key of ['a', 'b']) await source.s3().deleteObject({ Bucket, Key })
   expect(await migrate(source, target)).toMatchObject(CLEAN)
   expect(await migrate(source, target, { mode: 'compare' })).toMatchObject(CLEAN)
+  // The target's own copy keeps the data of an object that the migration has deleted.
+  expect(await read('own', 'd')).toEqual(Body)
+  await target.s3().deleteObject({ Bucket: 'own', Key: 'd' })
   expect([await stripesIn(source), await stripesIn(target)]).toEqual([4, 4])
-  expect(Buffer.from((await (await target.s3().getObject({ Bucket, Key: 'c' })).Body?.transformToByteArray()) ?? [])).toEqual(Body)
+  expect(await read(Bucket, 'c')).toEqual(Body)
 })

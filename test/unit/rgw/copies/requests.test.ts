@@ -2,8 +2,10 @@
 import { createHash, randomBytes } from 'node:crypto'
 import type { CopyObjectCommandInput, PutObjectCommandInput, S3 } from '@aws-sdk/client-s3'
 import { expect, onTestFinished, test } from 'vitest'
+import { RadosError } from '../../../../src/librados/mod.ts'
 import { checkBucket } from '../../../../src/rgw/service/admin/check.ts'
 import { repairBuckets } from '../../../../src/rgw/service/admin/repair.ts'
+import { collectEarly } from '../../../../src/rgw/storage/buckets/gc/early.ts'
 import { MIN_PART_SIZE } from '../../../../src/rgw/storage/buckets/objects/multipart.ts'
 import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { INDEX } from '../bucket/gateways.ts'
@@ -176,10 +178,39 @@ test('after an OSD has lost records, no data is collected until the repair has r
   osd.lostIn = osd.upFrom++
 
   for (const Key of ['source', 'unshared']) await s3.deleteObject({ Bucket, Key })
-  expect(await collect()).toBe(0)
+  await expect(collect()).rejects.toThrow('an OSD has lost records')
+  await expect(collectEarly(store.context, store.gc)).rejects.toThrow('an OSD has lost records')
+  expect(storedStripes(rados)).toHaveLength(shared + 5)
   await repairBuckets(store, {})
   await store.gc.process(Date.now() + 48 * HOUR)
   expect(storedStripes(rados)).toHaveLength(shared)
   expect(await read({ Bucket: 'other' })).toEqual(DATA)
   expect(await check()).not.toHaveProperty('damaged_objects')
+})
+
+test('the repair adds the original to a lost record too, although it checks that bucket first', async () => {
+  const { s3, rados, store, copy } = await start()
+  await putWhole(s3)
+  await copy({ Bucket: 'other' })
+  const [[record = '', tags = []] = []] = storedReferences(rados)
+  await (await rados.openPool(INDEX)).remove(record)
+  expect((await repairBuckets(store, {})).buckets).toMatchObject({ other: { restored_references: [{ name: 'copy' }] } })
+  expect(storedReferences(rados).get(record)).toEqual([...tags, 'unknown'])
+})
+
+test('an unreadable record keeps its data, and does not hold up other garbage', async () => {
+  const { s3, rados, store, copy } = await start()
+  await putWhole(s3)
+  await copy()
+  const shared = storedStripes(rados)
+  await putWhole(s3, { Key: 'unshared' })
+  const [record] = storedReferences(rados).keys()
+  rados.fault = ({ oid }) => {
+    if (oid === record) throw new RadosError('EIO', 'unreadable')
+    return undefined
+  }
+  for (const Key of ['source', 'unshared']) await s3.deleteObject({ Bucket, Key })
+  await store.index.flush()
+  expect(await collectEarly(store.context, store.gc)).toMatchObject({ left: 0 })
+  expect(storedStripes(rados)).toEqual(shared)
 })

@@ -8,7 +8,7 @@ import { pb } from '../../../../../proto/mod.ts'
 import { forEachLimit, isInterruption, logFailure, logUnless, reportedElsewhere } from '../../../../base/mod.ts'
 import { Worker } from '../../../../env/mod.ts'
 import type { WriteLink } from '../../../../librados/contract/write-link.ts'
-import { isCode, S3Error, UnrepairedLoss } from '../../../common/errors.ts'
+import { isCode, S3Error } from '../../../common/errors.ts'
 import { EVEN_IF_FULL, objectExists, type WriteOp } from '../../../common/rados.ts'
 import { threadsOf } from '../../../common/threads/mod.ts'
 import { newTag, type StoreContext } from '../context.ts'
@@ -275,7 +275,7 @@ export class GarbageCollector {
     }
   }
 
-  /** Removes an entry and the pieces that are not in use. @returns the number of stripes removed. */
+  /** Removes an entry and the pieces that are not in use. @returns the number of stripes removed. @throws UnrepairedLoss. */
   take({ shard, name, value }: GcLogEntry): Promise<number> {
     return this.#processEntry(shard, name, value, this.#context.env.clock.now())
   }
@@ -324,16 +324,10 @@ export class GarbageCollector {
     const entry = decodeEntry(value)
     let removed = 0
     const inUse = await this.inUse(entry)
-    try {
-      await forEachLimit(entry.pieces, PIECES_AT_A_TIME, async (piece) => {
-        const count = inUse(piece) ? 0 : await this.#free(entry.bucketId, piece)
-        removed += count
-      })
-    } catch (error) {
-      // The entry stays in the log, and is tried again when its claim expires.
-      if (error instanceof UnrepairedLoss) return removed
-      throw error
-    }
+    await forEachLimit(entry.pieces, PIECES_AT_A_TIME, async (piece) => {
+      const count = inUse(piece) ? 0 : await this.#free(entry.bucketId, piece)
+      removed += count
+    })
     if (entry.version && !inUse({ tag: entry.headTag })) await removeVersionHead(this.#context, entry)
     await gc.omapRmKeys(shard, [claimed])
     return removed
@@ -358,8 +352,8 @@ export class GarbageCollector {
     return ({ tag }) => held.has(tag ?? '')
   }
 
-  #free(bucketId: string, piece: Piece): Promise<number> {
-    return dropReference(this.#context, bucketId, piece, () => this.#remove(bucketId, piece))
+  async #free(bucketId: string, piece: Piece): Promise<number> {
+    return (await dropReference(this.#context, bucketId, piece, () => this.#remove(bucketId, piece))) ?? 0
   }
 
   async #remove(bucketId: string, piece: Piece): Promise<number> {

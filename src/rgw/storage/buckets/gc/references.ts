@@ -11,7 +11,7 @@ import { pb } from '../../../../../proto/mod.ts'
 import { unless } from '../../../../base/mod.ts'
 import { isCode } from '../../../common/errors.ts'
 import { REFERENCES } from '../../../common/lost-records.ts'
-import { allEntries, EVEN_IF_FULL } from '../../../common/rados.ts'
+import { allEntries, EVEN_IF_FULL, type IoCtx } from '../../../common/rados.ts'
 import type { StoreContext } from '../context.ts'
 import { decodeRecord, encodeRecord, isCopied, type Piece, referencesName, stripePrefix } from '../layout.ts'
 
@@ -35,6 +35,15 @@ const UNKNOWN = 'unknown'
 const recordOf = (bucketId: string, piece: Piece): string => referencesName(stripePrefix(bucketId, piece))
 const entryOf = ({ owner, piece }: OwnedPiece): [string, Uint8Array] => [piece.tag ?? '', encodeRecord(pb.RgwReference, owner)]
 
+async function stateOf(pool: IoCtx, record: string): Promise<'absent' | 'empty' | 'in use' | 'unreadable'> {
+  try {
+    return (await pool.omapGet(record, { max: 1 })).entries.length === 0 ? 'empty' : 'in use'
+  } catch (error) {
+    if (!isCode(error, 'ENOENT', 'EIO')) throw error
+    return isCode(error, 'ENOENT') ? 'absent' : 'unreadable'
+  }
+}
+
 /** @returns false if the stripes have been collected. */
 export async function addReference({ pools }: StoreContext, source: OwnedPiece, copy: OwnedPiece): Promise<boolean> {
   const { bucketId } = source.owner
@@ -45,24 +54,27 @@ export async function addReference({ pools }: StoreContext, source: OwnedPiece, 
 }
 
 /**
- * Drops the reference of a dead piece, and calls `removeStripes` if it was the last. @returns what that call returns, or 0.
+ * Drops the reference of a dead piece, and calls `removeStripes` if it was the last. @returns the result of that call.
  * @throws UnrepairedLoss if a reference may have been lost.
  */
-export async function dropReference(
+export async function dropReference<T>(
   { pools }: StoreContext,
   bucketId: string,
   piece: Piece,
-  removeStripes: () => Promise<number>,
-): Promise<number> {
+  removeStripes: () => Promise<T>,
+): Promise<T | undefined> {
   const record = recordOf(bucketId, piece)
-  const read = () => pools.lostRecords.complete(REFERENCES, () => unless(pools.index.omapGet(record, { max: 1 }), 'ENOENT'))
+  const read = () => pools.lostRecords.complete(REFERENCES, () => stateOf(pools.index, record))
+  const state = await read()
+  // An unreadable record keeps its stripes, and must not hold up other garbage.
+  if (state === 'unreadable') return undefined
   // A copy without a record has never had its reference, or its stripes are gone.
-  if (!(await read())) return isCopied(bucketId, piece) ? 0 : removeStripes()
+  if (state === 'absent') return isCopied(bucketId, piece) ? undefined : removeStripes()
   await unless(
     pools.index.operate(record, (op) => op.assertExists().omapRmKeys([piece.tag ?? '']), EVEN_IF_FULL),
     'ENOENT',
   )
-  if ((await read())?.entries.length !== 0) return 0
+  if ((await read()) !== 'empty') return undefined
   const removed = await removeStripes()
   await unless(pools.index.remove(record, EVEN_IF_FULL), 'ENOENT')
   return removed
@@ -87,8 +99,6 @@ export async function lacksReference({ pools }: StoreContext, bucketId: string, 
 /** Adds the lost reference of a live piece. Its stripes are never removed afterwards, because other references may be lost too. */
 export async function restoreReference({ pools }: StoreContext, live: OwnedPiece): Promise<void> {
   const record = recordOf(live.owner.bucketId, live.piece)
-  await allEntries(pools.index, record).catch((error: unknown) =>
-    isCode(error, 'EIO') ? pools.index.remove(record, EVEN_IF_FULL) : Promise.reject(error),
-  )
+  if ((await stateOf(pools.index, record)) === 'unreadable') await pools.index.remove(record, EVEN_IF_FULL)
   await pools.index.operate(record, (op) => op.create().omapSet([entryOf(live), [UNKNOWN, '']]), EVEN_IF_FULL)
 }

@@ -240,20 +240,8 @@ export class Versions {
    * Without `versionId`, adds a delete marker as the newest version. With `versionId`, removes that version if it exists.
    * @throws like `BucketIndex.prepare`; S3Error, and any error from `condition`, which receives the head of the current or the named version.
    */
-  async remove(
-    bucket: Bucket,
-    key: string,
-    {
-      versionId,
-      owner = bucket.owner,
-      condition,
-      check,
-      bypass = false,
-      isExpiry,
-      isLocal,
-      memory,
-    }: RemoveOptions & { condition?: Condition },
-  ): Promise<RemoveResult> {
+  async remove(bucket: Bucket, key: string, options: RemoveOptions & { condition?: Condition }): Promise<RemoveResult> {
+    const { versionId, owner = bucket.owner, condition, check, bypass = false, isExpiry, isLocal, memory } = options
     const isNull = bucket.versioning !== 'Enabled'
     let removed: Version | undefined
     let wasPresent = false
