@@ -18,6 +18,7 @@ import { linksMutants } from './links.ts'
 import { loansMutants } from './loans.ts'
 import { membershipMutants } from './membership.ts'
 import { type Edit, type Mutant, where } from './plant.ts'
+import { sharedDataMutants } from './shared-data.ts'
 import { statesMutants } from './states.ts'
 import { storeMutants } from './store.ts'
 
@@ -490,4 +491,5 @@ export const mutants: readonly Mutant[] = [
   ...intervalsMutants,
   ...linksMutants,
   ...linkedWritesMutants,
+  ...sharedDataMutants,
 ]

@@ -36,6 +36,7 @@ test('copies that share their data are migrated, compared and deleted one by one
   // The target's own copy keeps the data of an object that the migration has deleted.
   expect(await read('own', 'd')).toEqual(Body)
   await target.s3().deleteObject({ Bucket: 'own', Key: 'd' })
-  expect([await stripesIn(source), await stripesIn(target)]).toEqual([4, 4])
+  // Garbage stays until the index has its deletion.
+  await expect.poll(async () => [await stripesIn(source), await stripesIn(target)], { timeout: 30_000 }).toEqual([4, 4])
   expect(await read(Bucket, 'c')).toEqual(Body)
 })
