@@ -225,7 +225,8 @@ export class PgOps {
 
   /** Sends a linked write back to its client, unless this OSD can keep it behind its leader. @returns whether it did. */
   #sendBackFollower(op: ClientOp): boolean {
-    if (!op.leader || (this.#pg.core.actingBackfill.length === 1 && op.leader.isOrdered())) return false
+    const isAlone = this.#pg.core.actingBackfill.length === 1
+    if (!op.leader || (isAlone && op.leader.isOrdered())) return false
     if (this.#all.delete(op)) this.#retarget(op)
     return true
   }

@@ -178,6 +178,7 @@ test('after an OSD has lost records, no data is collected until the repair has r
   osd.lostIn = osd.upFrom++
 
   for (const Key of ['source', 'unshared']) await s3.deleteObject({ Bucket, Key })
+  await store.index.flush()
   await expect(collect()).rejects.toThrow('an OSD has lost records')
   await expect(collectEarly(store.context, store.gc)).rejects.toThrow('an OSD has lost records')
   expect(storedStripes(rados)).toHaveLength(shared + 5)
