@@ -8,14 +8,12 @@ import type { StoredPart } from '../../storage/buckets/objects/multipart.ts'
 import type { PutOptions } from '../../storage/buckets/objects/objects.ts'
 import { canShare } from '../../storage/buckets/objects/shared-pieces.ts'
 import { dataPoolOf } from '../../storage/buckets/storage-classes.ts'
-import { pieceAt } from '../../storage/buckets/stripes/extents.ts'
+import { exactPart } from '../../storage/buckets/stripes/offsets.ts'
 import type { StoredHead } from '../../storage/buckets/versions/writes.ts'
 import type { S3Call } from '../calls/call.ts'
 import type { CopySource } from './copy-source.ts'
 import { CopyUpload } from './copy-upload.ts'
-
-/** How long a copy waits for the memory to hold its head. Writing all data again needs less memory. */
-const HEAD_TIMEOUT_MS = 2000
+import { HEAD_TIMEOUT_MS } from './object-data.ts'
 
 export const algorithmOf = ({ checksum }: Head): ChecksumAlgorithm | undefined =>
   (checksum?.algorithm || undefined) as ChecksumAlgorithm | undefined
@@ -41,6 +39,7 @@ export async function storeCopy(
 
 async function shareObject(call: S3Call, bucket: Bucket, source: CopySource, options: PutOptions): Promise<StoredHead | undefined> {
   const { headSize } = source.opened.head
+  // Writing all data again needs less memory than holding the head.
   if (headSize > 0 && !(await call.memory.tryReserve(headSize, HEAD_TIMEOUT_MS))) return undefined
   try {
     const firstBytes = allocateRounded(headSize)
@@ -74,7 +73,7 @@ export async function storePartCopy(call: S3Call, target: PartTarget, source: Co
   const { checksumAlgorithm, storageClass, pool } = target.upload
   const algorithm = (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined
   const { head, pieces } = source.opened
-  const piece = !cryptKey && pieceAt(pieces, head.headSize, from, to)
+  const piece = !cryptKey && exactPart(pieces, from - head.headSize, to - head.headSize)
   if (piece && canShare(store.context, source, storageClass, pool || dataPoolOf(bucket))) {
     await using hashed = new CopyUpload(source, from, to, algorithm)
     const shared = await store.multipart.sharePart(bucket, key, target, source, piece, await hashed.digestAlone())

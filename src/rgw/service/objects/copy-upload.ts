@@ -5,7 +5,7 @@ import { releaseBuffer } from '../../../base/mod.ts'
 import { type ChecksumAlgorithm, DEFAULT_ALGORITHM, startChecksum } from '../../common/checksum/mod.ts'
 import type { Digest, Upload } from '../../common/upload.ts'
 import type { OpenedObject } from '../../storage/buckets/heads.ts'
-import { pieceAt } from '../../storage/buckets/stripes/extents.ts'
+import { exactPart } from '../../storage/buckets/stripes/offsets.ts'
 import type { CopySource } from './copy-source.ts'
 
 /** Returns the hashes of bytes [from, to), if these are the whole object or one of its parts and have a checksum of this algorithm. */
@@ -13,7 +13,7 @@ function recordedDigest({ head, parts }: OpenedObject, from: number, to: number,
   // The ETag of an imported object need not be an MD5.
   if (head.checksum?.algorithm !== algorithm || head.origin !== '') return undefined
   const whole = from === 0 && to === head.size ? { etag: head.etag, checksum: head.checksum.value } : undefined
-  const { etag, checksum } = (head.parts === 0 ? whole : pieceAt(parts, 0, from, to)) ?? {}
+  const { etag, checksum } = (head.parts === 0 ? whole : exactPart(parts, from, to)) ?? {}
   return etag && checksum && !etag.includes('-') ? { md5: etag, checksum: { algorithm, type: 'FULL_OBJECT', value: checksum } } : undefined
 }
 

@@ -17,7 +17,7 @@ import { type AccessScope, openObject } from '../calls/authorize.ts'
 import type { S3Call } from '../calls/call.ts'
 
 /** How long a request waits for the memory to read a head in one piece. */
-const HEAD_TIMEOUT_MS = 2000
+export const HEAD_TIMEOUT_MS = 2000
 const SMALL_BYTES = 512 << 10
 /** How often a head is read for its data. Each further read is needed only if a larger object has just replaced it. */
 const HEAD_READS_MAX = 4

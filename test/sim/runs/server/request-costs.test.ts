@@ -32,7 +32,7 @@ const COSTS: readonly (readonly [what: string, request: string, status: number, 
 const BODY = new Uint8Array(4096)
 const STREAM = 100
 
-/** Counts the RADOS operations of all clients. One round trip consists of those that wait for no reply of each other. */
+/** Counts the RADOS operations of all clients. Operations that are in flight together count as one round trip. */
 function countOperations(): { roundTrips: number; operations: number } {
   const counts = { roundTrips: 0, operations: 0 }
   const { submit } = Objecter.prototype

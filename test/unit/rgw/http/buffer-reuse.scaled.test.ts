@@ -25,7 +25,7 @@ afterAll(async () => {
 })
 
 /**
- * Records the buffers that the gateway allocates, and those that Node allocates for it. Without a pool, every released buffer is freed.
+ * Records the buffers that the gateway or Node allocates. The buffer pool is disabled, so releasing a buffer frees it.
  * @returns a function that sums up the buffers that have not been freed.
  */
 function watchBuffers(): () => number {

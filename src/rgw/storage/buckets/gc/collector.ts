@@ -35,7 +35,7 @@ import { dropReference, type GcOwner } from './references.ts'
 import { UnreadGarbage } from './unread.ts'
 
 const SHARDS = 8
-export const PIECES_PER_ENTRY = 500
+const PIECES_PER_ENTRY = 500
 const CLAIM_MS = 10 * 60_000
 const PIECES_AT_A_TIME = 4
 const REMOVALS_AT_A_TIME = 8
@@ -52,6 +52,12 @@ const shardNames = Array.from({ length: SHARDS }, (_, n) => `gc.${n}`)
 const entryName = (dueMs: number, tag: string): string => `${String(Math.round(dueMs)).padStart(16, '0')}_${tag}`
 const dueOf = (name: string): number => Number(name.slice(0, 16))
 const decodeEntry = (value: Uint8Array): pb.RgwGcEntry => decodeRecord(pb.RgwGcEntry, value, 'a garbage collection entry')
+
+/** Divides pieces into the lists of separate log entries. */
+export const inEntries = (pieces: readonly Piece[]): Piece[][] =>
+  Array.from({ length: Math.ceil(pieces.length / PIECES_PER_ENTRY) }, (_, n) =>
+    pieces.slice(n * PIECES_PER_ENTRY, (n + 1) * PIECES_PER_ENTRY),
+  )
 
 interface QueuedWrite {
   readonly add: (op: WriteOp) => void
@@ -207,8 +213,8 @@ export class GarbageCollector {
   async defer(owner: GcOwner, pieces: readonly Piece[]): Promise<void> {
     const dueMs = this.#context.env.clock.now() + this.#context.limits.gcWaitMs
     const writes: Promise<void>[] = []
-    for (let at = 0; at < pieces.length; at += PIECES_PER_ENTRY) {
-      const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces: pieces.slice(at, at + PIECES_PER_ENTRY), garbage: true })
+    for (const some of inEntries(pieces)) {
+      const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces: some, garbage: true })
       const name = entryName(dueMs, newTag(this.#context))
       writes.push(this.#writer(this.#pickShard()).write((op) => op.omapSet([[name, value]])))
     }

@@ -5,7 +5,7 @@
 // The source is logged too, because the first copy also adds the source's reference, and the source may have been collected just before.
 import { forEachLimit, isInterruption, logFailure } from '../../../../base/mod.ts'
 import { newTag, type StoreContext } from '../context.ts'
-import { type GarbageCollector, type Intent, PIECES_PER_ENTRY, referringHead } from '../gc/collector.ts'
+import { type GarbageCollector, type Intent, inEntries, referringHead } from '../gc/collector.ts'
 import { addReference, type GcOwner } from '../gc/references.ts'
 import type { OpenedObject } from '../heads.ts'
 import { type Bucket, isCopied, type Piece, stripesIdOf } from '../layout.ts'
@@ -119,8 +119,3 @@ export class SharedPieces {
     for (const { intent, pieces } of this.#leases) await this.#gc.discard(this.#owner.bucketId, pieces, intent)
   }
 }
-
-const inEntries = (pieces: readonly Piece[]): Piece[][] =>
-  Array.from({ length: Math.ceil(pieces.length / PIECES_PER_ENTRY) }, (_, n) =>
-    pieces.slice(n * PIECES_PER_ENTRY, (n + 1) * PIECES_PER_ENTRY),
-  )

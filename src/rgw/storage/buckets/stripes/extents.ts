@@ -50,16 +50,6 @@ export function* extentsOf(bucketId: string, pieces: readonly Piece[], base: num
   }
 }
 
-/** Returns the piece that holds exactly the bytes [from, to) of an object whose pieces start at offset `base`. */
-export function pieceAt(pieces: readonly Piece[], base: number, from: number, to: number): Piece | undefined {
-  let start = base
-  for (const piece of pieces) {
-    if (start >= from) return start === from && piece.size === to - from ? piece : undefined
-    start += piece.size ?? 0
-  }
-  return undefined
-}
-
 /** How a read for a client keeps within the memory budget. */
 export interface Pacing {
   /** Is charged for each chunk until the next is requested. */

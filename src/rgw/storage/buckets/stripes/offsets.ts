@@ -31,3 +31,9 @@ export function partAt(parts: readonly Sized[], offset: number): number {
   }
   return low
 }
+
+/** Returns the part that holds exactly the bytes [from, to). */
+export function exactPart<Part extends Sized>(parts: readonly Part[], from: number, to: number): Part | undefined {
+  const index = partAt(parts, from)
+  return startOfPart(parts, index) === from && parts[index]?.size === to - from ? parts[index] : undefined
+}
