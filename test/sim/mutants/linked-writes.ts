@@ -2,7 +2,7 @@
 import { type Mutant, where } from './plant.ts'
 
 const mutant = where({ tests: 'test/sim/runs/server/linked-writes.scaled.test.ts' })
-const VERSIONS = 'src/rgw/storage/buckets/versions/writes.ts'
+const VERSIONS = 'src/rgw/storage/buckets/versions/commit.ts'
 
 export const linkedWritesMutants: readonly Mutant[] = [
   mutant('a linked write is applied without its leader', 'src/osd/pg/ops.ts', ' && op.leader.isOrdered()', ''),
