@@ -71,7 +71,7 @@ export interface InlineListeners extends Pick<InlineParts, 'onEvent' | 'onReques
 export interface InlineSettings {
   /** A server's notice (server-notice.ts). */
   readonly notice?: SharedArrayBuffer | undefined
-  /** If set, each gateway runs on threads of its own, without the listeners and with the machine's clock. */
+  /** If set, each gateway can run on several threads, without the listeners and with the machine's clock. */
   readonly gatewayThreads?: ThreadSettings | undefined
 }
 
@@ -139,7 +139,7 @@ export function inlineRunner(
     const { kind } = parseDaemonId(name)
     const env = envOf(kind)
     if (kind === 'rgw' && gatewayThreads)
-      return (await import('./thread/host.ts')).ThreadedGateway.start({ ...gatewayThreads, network, log: env.log }, hosting)
+      return (await import('./thread/host.ts')).ThreadedGateway.start({ ...gatewayThreads, network, env }, hosting)
     const open: Env['kv']['open'] = async (path, options) => {
       const kv = await env.kv.open(path, options)
       stores.set(name, kv)

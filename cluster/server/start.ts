@@ -21,6 +21,7 @@ import { followingEnv } from '../daemons/following-env.ts'
 import { stopDaemon } from '../daemons/processes.ts'
 import { logUnhandledRejections } from '../daemons/rejections.ts'
 import { newNotice } from '../daemons/server-notice.ts'
+import { sharesMainThread } from '../daemons/thread/protocol.ts'
 import { canUseThreads, memoryPlanOf } from '../memory/plan.ts'
 import { limitBuffers, tuneHeap } from '../memory/tune.ts'
 import type { Profile } from '../profile.ts'
@@ -121,7 +122,7 @@ export async function startServer(
       `the gateway runs ${memory.gatewayThreads} of the ${gatewayThreads} threads in SEPIOLA_GATEWAY_THREADS, because ${cause}`,
     )
   }
-  limitBuffers(memory, hasThreads ? 'osd' : 'rgw', { hasOtherHeaps: hasThreads })
+  limitBuffers(memory, hasThreads && !sharesMainThread(threadSettings, memory) ? 'osd' : 'rgw', { hasOtherHeaps: hasThreads })
   // Arenas cannot be transferred to the gateway's thread.
   if (hasThreads) arenaAllowance.disable()
   setTimeout(() => {

@@ -1,23 +1,26 @@
-// Runs a server's gateway on worker threads, as one daemon. It starts with one thread, and adds the others when it is busy. If a thread
+// Runs a server's gateway on several threads, as one daemon. It starts with one thread, and adds the others when it is busy. If a thread
 // exits, all end, and the next gateway gets new shared memory, so nothing that a thread held can stay charged.
 
 import { randomBytes } from 'node:crypto'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
-import { delayToNextTick } from '../../../src/env/mod.ts'
+import { delayToNextTick, type Env } from '../../../src/env/mod.ts'
 import { newSharedBudget } from '../../../src/rgw/common/budget-table.ts'
 import { Demand } from '../../../src/rgw/common/threads/demand.ts'
+import { JoinedThreads } from '../../../src/rgw/common/threads/joined.ts'
 import type { SharedState } from '../../../src/rgw/common/threads/mod.ts'
 import { MAY_GROW, newTallies, sharedTally } from '../../../src/rgw/common/threads/tally.ts'
 import type { Faults } from '../../faults/injected.ts'
 import type { Links } from '../../faults/links.ts'
 import { memoryPlanOf } from '../../memory/plan.ts'
 import { type HostedDaemon, type Hosting, unlessAborted } from '../hosted.ts'
-import type { ThreadCall, ThreadSettings } from './protocol.ts'
+import { MainThreadMember } from './main-thread-member.ts'
+import type { Member } from './member.ts'
+import { sharesMainThread, type ThreadCall, type ThreadSettings } from './protocol.ts'
 import { GatewayWorker, type WorkerHost } from './worker.ts'
 
-export type ThreadHosting = ThreadSettings & Pick<WorkerHost, 'network' | 'log'>
+export type ThreadHosting = ThreadSettings & Pick<WorkerHost, 'network'> & { readonly env: Env }
 
 const CHECK_MS = 250
 /** A thread is added when the running threads work for this share of the time. */
@@ -39,9 +42,9 @@ export class ThreadedGateway implements HostedDaemon {
   readonly #hosting: Hosting
   readonly #shared: SharedState
   readonly #ports: (MessagePort | undefined)[][]
-  readonly #newWorker: (index: number) => GatewayWorker
-  readonly #workers: GatewayWorker[] = []
-  #starting: GatewayWorker | undefined
+  readonly #newMember: (index: number) => Member
+  readonly #members: Member[] = []
+  #starting: Member | undefined
   /** The latest call of each kind, which a new thread has to repeat. */
   readonly #calls = new Map<ThreadCall[0], ThreadCall>()
   #isRunning = true
@@ -59,6 +62,7 @@ export class ThreadedGateway implements HostedDaemon {
       tallies: newTallies(),
       budget: newSharedBudget(count),
       smallThreads: given.startsAll ? count : given.cores - 1,
+      hasOsdOnFirst: sharesMainThread(given, memory),
       sequencer,
       ticketKeys: randomBytes(48),
       startedMs: performance.now(),
@@ -66,9 +70,14 @@ export class ThreadedGateway implements HostedDaemon {
     this.#ports = connectAll(count)
     const settings = { s3: layout.s3, options: layout.options }
     const start = { name, dir, faults, links, notice, memory, settings, authorities: given.authorities }
-    this.#newWorker = (index) => {
+    this.#newMember = (index) => {
       const membership = count > 1 ? { index, shared: this.#shared, ports: this.#ports[index] ?? [] } : undefined
-      return new GatewayWorker({ ...given, onS3Fault }, { ...start, membership })
+      const { env, network } = given
+      if (membership && index === 0 && this.#shared.hasOsdOnFirst) {
+        const parts = { memory, threads: new JoinedThreads(membership) }
+        return new MainThreadMember({ ...env, network }, { ...hosting, layout: () => ({ ...hosting.layout(), ...settings }) }, parts)
+      }
+      return new GatewayWorker({ network, log: env.log, onS3Fault }, { ...start, membership })
     }
   }
 
@@ -80,30 +89,30 @@ export class ThreadedGateway implements HostedDaemon {
       throw error
     })
     gateway.#grow().catch((error: Error) => {
-      if (gateway.#isRunning) given.log.warn({ daemon: hosting.name, err: error.message }, 'cannot start a further gateway thread')
+      if (gateway.#isRunning) given.env.log.warn({ daemon: hosting.name, err: error.message }, 'cannot start a further gateway thread')
       return gateway.#starting?.terminate()
     })
     return gateway
   }
 
   async #add(): Promise<void> {
-    const worker = this.#newWorker(this.#workers.length)
-    this.#starting = worker
-    await worker.started
+    const member = this.#newMember(this.#members.length)
+    this.#starting = member
+    await member.started
     this.#starting = undefined
-    this.#workers.push(worker)
-    void worker.exited.then(async (error) => {
+    this.#members.push(member)
+    void member.exited.then(async (error) => {
       if (!this.#isRunning) return
       // The port must be free before the supervisor learns of the failure.
       await this.kill()
       this.#hosting.onFatal(error, Promise.resolve())
     })
-    await Promise.all([...this.#calls.values()].map((call) => worker.call(call)))
+    await Promise.all([...this.#calls.values()].map((call) => member.call(call)))
   }
 
   async #grow(): Promise<void> {
     const threads = sharedTally(this.#shared.tallies, 'threads')
-    while (this.#isRunning && this.#workers.length < this.#ports.length) {
+    while (this.#isRunning && this.#members.length < this.#ports.length) {
       const isWanted = (await this.#isBusy()) || this.#given.startsAll
       if (!isWanted || !this.#isRunning || threads.get(MAY_GROW) === 0) continue
       await this.#add()
@@ -113,19 +122,21 @@ export class ThreadedGateway implements HostedDaemon {
 
   /** Watches the threads for a moment. */
   async #isBusy(): Promise<boolean> {
-    const { length } = this.#workers
-    const activeMs = (): number => this.#workers.reduce((sum, worker) => sum + worker.activeMs, 0) / length
+    const { length } = this.#members
+    // The OSD's thread serves few clients once there is another thread.
+    const watched = this.#members.slice(this.#shared.hasOsdOnFirst && length > 1 ? 1 : 0)
+    const activeMs = (): number => watched.reduce((sum, member) => sum + member.activeMs, 0) / watched.length
     const [before, sinceMs] = [activeMs(), performance.now()]
     const delayMs = this.#isIdle && !this.#given.startsAll ? Math.ceil(delayToNextTick(sinceMs, IDLE_CHECK_MS)) : CHECK_MS
     await sleep(delayMs, undefined, { ref: false })
     const share = (activeMs() - before) / (performance.now() - sinceMs)
     this.#isIdle = share < IDLE_SHARE
-    return new Demand(this.#shared).threads > length && share > BUSY_SHARE
+    return new Demand(this.#shared).among(length + 1).end > length && share > BUSY_SHARE
   }
 
   async #callAll(...call: ThreadCall): Promise<void> {
     this.#calls.set(call[0], call)
-    await Promise.all(this.#workers.map((worker) => worker.call(call)))
+    await Promise.all(this.#members.map((member) => member.call(call)))
   }
   setPaused(isPaused: boolean): Promise<void> {
     return this.#callAll('setPaused', isPaused)
@@ -144,7 +155,7 @@ export class ThreadedGateway implements HostedDaemon {
   }
   async kill(): Promise<void> {
     this.#isRunning = false
-    await Promise.all([...this.#workers, this.#starting].map((worker) => worker?.terminate()))
+    await Promise.all([...this.#members, this.#starting].map((member) => member?.terminate()))
     for (const port of this.#ports.flat()) port?.close()
   }
 }

@@ -10,6 +10,7 @@ import { limitBuffers } from '../../memory/tune.ts'
 import { followingEnv } from '../following-env.ts'
 import { type HostedDaemon, hostDaemon } from '../hosted.ts'
 import { logUnhandledRejections } from '../rejections.ts'
+import { runCall } from './member.ts'
 import type { ThreadCall, ThreadEvent, ThreadStart } from './protocol.ts'
 
 type Post = (...event: ThreadEvent) => void
@@ -46,19 +47,6 @@ async function start(given: ThreadStart, post: Post): Promise<HostedDaemon> {
   )
 }
 
-function run(daemon: HostedDaemon, call: ThreadCall): void | Promise<void> {
-  switch (call[0]) {
-    case 'stop':
-      return daemon.stop()
-    case 'setPaused':
-      return daemon.setPaused(call[1])
-    case 'setLinks':
-      return daemon.setLinks(call[1])
-    case 'setFaults':
-      return daemon.setFaults(call[1])
-  }
-}
-
 export function threadMain(parent: MessagePort, data: ThreadStart): void {
   const post: Post = (...event) => parent.postMessage(event)
   const answer = (work: Promise<unknown>): Promise<void> =>
@@ -69,6 +57,6 @@ export function threadMain(parent: MessagePort, data: ThreadStart): void {
   const started = start(data, post)
   let last = answer(started).then(keepCompiledCode)
   parent.on('message', (call: ThreadCall) => {
-    last = answer(last.then(async () => run(await started, call)))
+    last = answer(last.then(async () => runCall(await started, call)))
   })
 }

@@ -19,6 +19,9 @@ export interface ThreadSettings {
   readonly startsAll: boolean
 }
 
+/** Whether the gateway's first thread is the main thread. That requires a worker thread to which its connections can move under load. */
+export const sharesMainThread = ({ startsAll }: ThreadSettings, { gatewayThreads }: MemoryPlan): boolean => gatewayThreads > 1 && !startsAll
+
 /** The thread's `workerData`. */
 export interface ThreadStart extends Pick<ThreadSettings, 'authorities'> {
   readonly name: string

@@ -1,4 +1,4 @@
-// One thread of a gateway, as the main thread controls it. main.ts runs on the thread.
+// A worker thread of a gateway, as the main thread controls it. main.ts runs on the thread.
 
 import { MessageChannel, Worker } from 'node:worker_threads'
 import { causedBy } from '../../../src/base/causes.ts'
@@ -6,6 +6,7 @@ import { type Logger, SepiolaError } from '../../../src/base/mod.ts'
 import type { LocalNetwork } from '../../../src/env/mod.ts'
 import { acceptFromThread } from '../../../src/env/node/mod.ts'
 import type { Hosting } from '../hosted.ts'
+import type { Member } from './member.ts'
 import type { ThreadCall, ThreadEvent, ThreadStart } from './protocol.ts'
 
 export interface WorkerHost extends Pick<Hosting, 'onS3Fault'> {
@@ -19,9 +20,8 @@ function threadScript(): URL {
   return new URL(here.endsWith('.ts') ? '../../../src/entry/daemon-thread.ts' : '../daemon-thread.js', here)
 }
 
-export class GatewayWorker {
+export class GatewayWorker implements Member {
   readonly started: Promise<void>
-  /** Resolves with the cause. */
   readonly exited: Promise<Error>
   readonly #worker: Worker
   readonly #calls: PromiseWithResolvers<void>[] = []
@@ -58,7 +58,6 @@ export class GatewayWorker {
     )
   }
 
-  /** The time that the thread has not spent waiting for events. */
   get activeMs(): number {
     return this.#worker.performance.eventLoopUtilization().active
   }
@@ -74,7 +73,6 @@ export class GatewayWorker {
     await this.#answer()
   }
 
-  /** This closes the thread's sockets and files, and a gateway has no other state. */
   async terminate(): Promise<void> {
     await this.#worker.terminate()
   }

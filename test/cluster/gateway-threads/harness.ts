@@ -9,12 +9,16 @@ import { text } from 'node:stream/consumers'
 import { expect } from 'vitest'
 import { canTransferSockets } from '../../../src/env/node/socket-transfer.ts'
 import { sha256, signedHeaders } from '../../bench/s3-sign.ts'
+import { makeCertificates } from '../../support/certificates.ts'
 import { apiCaller } from '../../support/dashboard.ts'
+import { writeDeep } from '../../support/directory-fixtures.ts'
 import { ROOT_KEY, type RunningServer, runServer } from '../../support/server.ts'
 
 /** Only Linux shows which thread has a connection. */
 export const canSeeThreads = process.platform === 'linux' && canTransferSockets() && availableParallelism() > 1
 export const PATIENTLY = { timeout: 60_000 }
+/** States in /proc/net/tcp. */
+const [ESTABLISHED, LISTENING] = ['01', '0A']
 
 export interface Sent {
   readonly body?: string
@@ -93,14 +97,49 @@ export class ThreadedServer implements AsyncDisposable {
   }
   /** Returns the number of connections in each event loop that has some. */
   loops(): number[] {
+    return this.#loops()
+      .map(({ count }) => count)
+      .filter((count) => count > 0)
+  }
+  /** Returns the number of connections in the event loop that listens. */
+  onFirstThread(): number | undefined {
+    return this.#loops().find(({ listens }) => listens)?.count
+  }
+  #loops(): { count: number; listens: boolean }[] {
     const proc = `/proc/${this.server.pid}`
     const port = `:${Number(new URL(this.server.API).port).toString(16).toUpperCase().padStart(4, '0')}`
     const rows = readFileSync(`${proc}/net/tcp`, 'utf8')
       .split('\n')
       .map((line) => line.trim().split(/ +/))
-    const inodes = rows.filter((row) => row[1]?.endsWith(port) && row[3] === '01').map((row) => ` ino:${Number(row[9]).toString(16)} `)
+    const countIn = (info: string, state: string): number =>
+      rows.filter((row) => row[1]?.endsWith(port) && row[3] === state && info.includes(` ino:${Number(row[9]).toString(16)} `)).length
     const descriptors = readdirSync(`${proc}/fdinfo`).map((fd) => readIfOpen(`${proc}/fdinfo/${fd}`))
-    return descriptors.map((info) => inodes.filter((inode) => info.includes(inode)).length).filter((count) => count > 0)
+    return descriptors.map((info) => ({ count: countIn(info, ESTABLISHED), listens: countIn(info, LISTENING) > 0 }))
+  }
+
+  /** Keeps every connection busy for a moment, which needs the bucket `photos`. @returns the number of threads that have connections. */
+  readonly underLoad = async (): Promise<number> => {
+    // Parsing this costs the gateway far more than sending it costs the client.
+    const body = `<Tagging><TagSet>${'<Tag><Key>k</Key><Value>v</Value></Tag>'.repeat(1000)}</TagSet></Tagging>`
+    await Promise.all(Array.from({ length: 120 }, (_, n) => this.at(n).send('PUT /photos?tagging', { body })))
+    return (await this.spread()).length
+  }
+
+  /** @returns the certificate of its authority. */
+  installCertificate(name: string): string {
+    const { cert, key, ca } = makeCertificates(name, ['127.0.0.1', '::1'])
+    writeDeep(join(this.folder, '.minio/certs/public.crt'), cert)
+    writeDeep(join(this.folder, '.minio/certs/private.key'), key)
+    return ca
+  }
+
+  /** Returns the variable that ends the server's second thread while the file `trigger` exists. */
+  killer(): { trigger: string; NODE_OPTIONS: string } {
+    const [script, trigger] = [join(this.folder, 'killer.cjs'), join(this.folder, 'kill')]
+    const code = `if (require('node:worker_threads').workerData?.membership?.index === 1)
+      setInterval(() => require('node:fs').existsSync(${JSON.stringify(trigger)}) && process.exit(7), 20)`
+    writeDeep(script, code)
+    return { trigger, NODE_OPTIONS: `--require ${script}` }
   }
 
   /** Runs `sepiola cluster`. */

@@ -3,23 +3,15 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { makeCertificates } from '../../support/certificates.ts'
-import { writeDeep } from '../../support/directory-fixtures.ts'
 import { sepiolaOk } from '../../support/program.ts'
 import { runServer } from '../../support/server.ts'
 import { Connection, canSeeThreads, PATIENTLY, ThreadedServer } from './harness.ts'
 
-/** Ends the second thread when the file exists. */
-const killer = (file: string): string => `
-  if (require('node:worker_threads').workerData?.membership?.index === 1)
-    setInterval(() => require('node:fs').existsSync(${JSON.stringify(file)}) && process.exit(7), 20)`
-
 describe.runIf(canSeeThreads)('gateway threads', () => {
   test('the death of one thread restarts the gateway, which fences all of its predecessor and keeps every acknowledged write', async () => {
     await using gateway = new ThreadedServer()
-    const [script, trigger] = [join(gateway.folder, 'killer.cjs'), join(gateway.folder, 'kill')]
-    writeFileSync(script, killer(trigger))
-    await gateway.start({ SEPIOLA_GATEWAY_THREADS: '2', MINIO_DEFAULT_BUCKETS: 'photos', NODE_OPTIONS: `--require ${script}` })
+    const { trigger, NODE_OPTIONS } = gateway.killer()
+    await gateway.start({ SEPIOLA_GATEWAY_THREADS: '2', MINIO_DEFAULT_BUCKETS: 'photos', NODE_OPTIONS })
     await expect.poll(gateway.spread, PATIENTLY).toEqual([6, 6])
     const written: string[] = []
     await gateway.onAll(async (one, n) => {
@@ -60,26 +52,17 @@ describe.runIf(canSeeThreads)('gateway threads', () => {
 
   test('load adds a thread, which serves HTTPS with the current certificate on a port that no other server can take', async () => {
     await using gateway = new ThreadedServer()
-    const install = (name: string): string => {
-      const { cert, key, ca } = makeCertificates(name, ['127.0.0.1', '::1'])
-      writeDeep(join(gateway.folder, '.minio/certs/public.crt'), cert)
-      writeDeep(join(gateway.folder, '.minio/certs/private.key'), key)
-      return ca
-    }
-    await gateway.start({ MINIO_BROWSER: 'off', MINIO_DEFAULT_BUCKETS: 'photos', SEPIOLA_GATEWAY_THREADS: '' }, install('old'))
-    // Parsing this costs the gateway far more than sending it costs the client.
-    const body = `<Tagging><TagSet>${'<Tag><Key>k</Key><Value>v</Value></Tag>'.repeat(1000)}</TagSet></Tagging>`
-    const underLoad = async (): Promise<number> => {
-      await Promise.all(Array.from({ length: 120 }, (_, n) => gateway.at(n).send('PUT /photos?tagging', { body })))
-      return Math.max(...(await gateway.spread()))
-    }
-    await expect.poll(underLoad, { ...PATIENTLY, interval: 1 }).toBeLessThan(8)
+    await gateway.start(
+      { MINIO_BROWSER: 'off', MINIO_DEFAULT_BUCKETS: 'photos', SEPIOLA_GATEWAY_THREADS: '' },
+      gateway.installCertificate('old'),
+    )
+    await expect.poll(gateway.underLoad, { ...PATIENTLY, interval: 1 }).toBeGreaterThan(1)
 
     const { API } = gateway.server
     const hasIpv6 = Object.values(networkInterfaces())
       .flat()
       .some((one) => one?.address === '::1')
-    const ca = install('renewed')
+    const ca = gateway.installCertificate('renewed')
     for (let n = 0; n < 8; n++) await new Connection(hasIpv6 && n >= 4 ? API.replace('127.0.0.1', '[::1]') : API, ca).ok('GET /')
     await expect(runServer(join(gateway.folder, 'second'), {}, '--address', new URL(API).host)).rejects.toThrow('in use')
   })

@@ -14,6 +14,8 @@ export interface SharedState {
   readonly budget: SharedArrayBuffer
   /** The most threads that serve a streak of small requests (demand.ts). */
   readonly smallThreads: number
+  /** Whether the first thread also runs the OSD. */
+  readonly hasOsdOnFirst: boolean
   /** One number: the latest sequencer of an event. */
   readonly sequencer: BigInt64Array
   /** Lets any thread resume a TLS session. */

@@ -6,13 +6,15 @@ import { ChurnMap, type Logger } from '../../../base/mod.ts'
 import type { TimerHandle, Timers } from '../../../env/mod.ts'
 import type { KeyPair } from '../../../env/node/certificate-renewal.ts'
 import { detachHandle, type SocketHandle, socketOf } from '../../../env/node/socket-transfer.ts'
-import { Demand } from '../../common/threads/demand.ts'
+import { Demand, type ThreadRange } from '../../common/threads/demand.ts'
 import type { Tally, Threads } from '../../common/threads/mod.ts'
 import type { RequestNotes } from '../notes.ts'
 import type { Exchange } from './connection.ts'
 
 /** A handshake is expensive, so a thread keeps this many more encrypted connections than another. */
 const TLS_EXCESS_MAX = 3
+/** The OSD's work for a connection, as a share of the gateway's work for it. */
+const OSD_SHARE = 1 / 2
 /** A connection stays active for one or two of these periods after a request. */
 const ACTIVE_MS = 1000
 
@@ -60,18 +62,22 @@ export class Spread {
   }
   #countInTransit(change: number, thread = this.#threads.index): void {
     this.count(change, thread)
+    this.#countActive(change, thread)
+  }
+  #countActive(change: number, thread = this.#threads.index): void {
+    this.#load.add(change)
     this.#load.add(change, String(thread))
   }
 
   /** Counts a connection as active, from the end of its handshake. */
   activate(socket: Socket, periods = 2): void {
     if (!this.#threads.shared || socket.destroyed) return
-    if (this.#active.get(socket) === undefined) this.#load.add(1, String(this.#threads.index))
+    if (this.#active.get(socket) === undefined) this.#countActive(1)
     this.#active.set(socket, periods)
     this.#timer ??= this.#host.timers.every(ACTIVE_MS, () => this.#age())
   }
   deactivate(socket: Socket): void {
-    if (this.#active.delete(socket)) this.#load.add(-1, String(this.#threads.index))
+    if (this.#active.delete(socket)) this.#countActive(-1)
     if (this.#active.size > 0) return
     this.#timer?.cancel()
     this.#timer = undefined
@@ -85,7 +91,7 @@ export class Spread {
 
   /** Gives a new connection to a thread. */
   assign(socket: Socket, pair: KeyPair | undefined): void {
-    const thread = this.#emptiest()
+    const thread = this.#emptiest(this.#wanted(this.total + 1))
     if (thread === this.#threads.index) this.#host.accept(socket, pair)
     else this.#send(socket, thread, pair)
   }
@@ -95,7 +101,8 @@ export class Spread {
     this.activate(socket, Number.POSITIVE_INFINITY)
     if (head.length !== 0) this.demand?.begin(head.length === 'chunked' ? Number.POSITIVE_INFINITY : head.length)
     if (!connection.peer.secure || this.#reconnecting?.destroyed === false) return
-    if (this.#of(this.#threads.index) - this.#of(this.#emptiest()) <= TLS_EXCESS_MAX) return
+    const wanted = this.#wanted(Math.max(1, this.#load.get()))
+    if (this.#threads.index >= wanted.start && this.#excessOver(this.#emptiest(wanted)) <= TLS_EXCESS_MAX) return
     this.#reconnecting = socket
     reply.closes = true
   }
@@ -112,19 +119,28 @@ export class Spread {
   }
 
   #of(thread: number): number {
-    return this.#load.get(String(thread))
+    const osdLoad = thread === 0 && this.#threads.shared?.hasOsdOnFirst ? OSD_SHARE * Math.max(1, this.#load.get()) : 0
+    return this.#load.get(String(thread)) + osdLoad
   }
-  #emptiest(among = this.#threads.running): number {
+  #excessOver(thread: number): number {
+    return this.#of(this.#threads.index) - this.#of(thread)
+  }
+  #wanted(clients?: number): ThreadRange {
+    return this.demand?.among(this.#threads.running, clients) ?? { start: 0, end: 1 }
+  }
+  #emptiest({ start, end }: ThreadRange): number {
     const open = (thread: number): number => this.#connections.get(String(thread))
-    let best = 0
-    for (let thread = 1; thread < among; thread++) if ((this.#of(thread) - this.#of(best) || open(thread) - open(best)) < 0) best = thread
+    let best = start
+    for (let thread = start + 1; thread < end; thread++)
+      if ((this.#of(thread) - this.#of(best) || open(thread) - open(best)) < 0) best = thread
     return best
   }
   /** Returns the thread that should have one of this thread's connections. */
   #place(): number {
-    const wanted = Math.min(this.#threads.running, this.demand?.threads ?? 1)
+    const { index } = this.#threads
+    const wanted = this.#wanted()
     const emptiest = this.#emptiest(wanted)
-    return this.#threads.index >= wanted || this.#of(this.#threads.index) - this.#of(emptiest) > 1 ? emptiest : this.#threads.index
+    return index < wanted.start || index >= wanted.end || this.#excessOver(emptiest) > 1 ? emptiest : index
   }
 
   #send(socket: Socket, thread: number, pair: KeyPair | undefined, hasMoved = false): void {

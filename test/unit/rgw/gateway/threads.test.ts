@@ -56,6 +56,7 @@ async function startThreads(): Promise<{ first: Thread; second: Thread; stop(): 
     tallies: newTallies(),
     budget: newSharedBudget(2),
     smallThreads: 2,
+    hasOsdOnFirst: false,
     sequencer: new BigInt64Array(new SharedArrayBuffer(8)),
     ticketKeys: new Uint8Array(48),
     startedMs: 0,

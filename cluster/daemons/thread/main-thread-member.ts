@@ -1,0 +1,36 @@
+// A gateway's first thread when it is the main thread, which the OSD uses too.
+
+import { performance } from 'node:perf_hooks'
+import { reportedElsewhere } from '../../../src/base/mod.ts'
+import type { Env } from '../../../src/env/mod.ts'
+import { type HostedDaemon, type Hosting, hostDaemon } from '../hosted.ts'
+import type { InlineParts } from '../start.ts'
+import { type Member, runCall } from './member.ts'
+import type { ThreadCall } from './protocol.ts'
+
+export class MainThreadMember implements Member {
+  readonly started: Promise<HostedDaemon>
+  readonly exited: Promise<Error>
+  #ended: Promise<void> | undefined
+
+  constructor(env: Env, hosting: Hosting, parts: InlineParts) {
+    const failure = Promise.withResolvers<Error>()
+    this.exited = failure.promise
+    this.started = hostDaemon(env, { ...hosting, onFatal: (error, ended) => void ended.then(() => failure.resolve(error)) }, parts)
+  }
+
+  get activeMs(): number {
+    return performance.eventLoopUtilization().active
+  }
+
+  async call(call: ThreadCall): Promise<void> {
+    if (this.#ended) return
+    await runCall(await this.started, call)
+    if (call[0] === 'stop') this.#ended = Promise.resolve()
+  }
+
+  terminate(): Promise<void> {
+    this.#ended ??= this.started.then((daemon) => daemon.kill(), reportedElsewhere)
+    return this.#ended
+  }
+}
