@@ -103,10 +103,12 @@ export class DataCheck {
 
 /** Writes the loss records of one key, and of the objects that share its missing stripes. */
 export async function recordLosses(store: Store, name: string, key: string): Promise<void> {
-  const prefixes = new Set((await recordLossesOf(store, await store.buckets.get(name), key)).flatMap((oid) => stripePrefixOf(oid) ?? []))
+  const failed = await store.buckets.get(name)
+  const prefixes = new Set((await recordLossesOf(store, failed, key)).flatMap((oid) => stripePrefixOf(oid) ?? []))
   const keys = new Map<string, Set<string>>()
   for (const prefix of prefixes)
-    for (const { bucketId, key } of await sharersOf(store, prefix)) keys.set(bucketId, (keys.get(bucketId) ?? new Set()).add(key))
+    for (const { bucketId, key: sharing } of await sharersOf(store, prefix))
+      if (bucketId !== failed.id || sharing !== key) keys.set(bucketId, (keys.get(bucketId) ?? new Set()).add(sharing))
   for (const other of keys.size > 0 ? await store.buckets.names() : []) {
     const bucket = await store.buckets.find(other)
     for (const sharing of keys.get(bucket?.id ?? '') ?? []) await recordLossesOf(store, bucket as Bucket, sharing)
