@@ -83,7 +83,7 @@ async function* unlistedIn(store: Store, { rados, signal }: Source): AsyncGenera
   for (const bucket of buckets.values()) {
     for (let after: string | undefined = ''; after !== undefined; signal.throwIfAborted()) {
       const query: Parameters<typeof listIndexRecords>[3] = { after, prefix: '', delimiter: '', max: PAGE }
-      const page = await listIndexRecords(context, index, bucket, query, ['k', 'o']).catch(skipBucket)
+      const page = await listIndexRecords(context, index, bucket, query, 'ko').catch(skipBucket)
       for (const { key } of page?.items ?? []) listed.add(bucket.id, key)
       if (!page) skipped.add(bucket.id)
       after = page?.truncated ? page.last : undefined

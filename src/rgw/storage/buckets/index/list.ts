@@ -116,7 +116,7 @@ export function folderOf({ prefix, delimiter }: Pick<ListQuery, 'prefix' | 'deli
 }
 
 interface Sources {
-  readonly index: readonly Source[]
+  readonly index: Source
   /** With a delimiter, it is read after the index, whose folders save it work. */
   readonly heads?: Source | undefined
   readonly nameOf?: (key: string) => string
@@ -131,8 +131,8 @@ async function page({ pools }: StoreContext, query: ListQuery, { index, heads, n
   if (max === 0) return { items, commonPrefixes, truncated: false, last }
   const groupOf = (key: string): string | undefined => folderOf(query, nameOf(key))
   const size = query.delimiter !== '' && pools.monitors.protocol === 'ceph' ? 16 * SEEK_SIZE : PAGE_MAX
-  const cursors = [...index, ...(heads ? [heads] : [])].map((source) => new Cursor(query.after, size, source))
-  const together = query.delimiter === '' ? cursors : cursors.slice(0, index.length)
+  const cursors = (heads ? [index, heads] : [index]).map((source) => new Cursor(query.after, size, source))
+  const together = query.delimiter === '' ? cursors : cursors.slice(0, 1)
   const shown = query.after.startsWith(prefix) ? groupOf(query.after) : undefined
   if (shown !== undefined) for (const cursor of cursors) cursor.skip(shown)
   for (;;) {
@@ -176,7 +176,7 @@ export const listObjects = (context: StoreContext, index: BucketIndex, bucket: B
   listRecords(context, index, bucket, query).then(decoded)
 /** Like `listObjects`, but includes keys whose newest version is a delete marker. */
 export const listAllKeys = (context: StoreContext, index: BucketIndex, bucket: Bucket, query: ListQuery): Promise<Listing> =>
-  listRecords(context, index, bucket, query, bucket.versioning === '' ? ['k'] : ['k', 'o']).then(decoded)
+  listRecords(context, index, bucket, query, bucket.versioning === '' ? 'k' : 'ko').then(decoded)
 
 /** Like `listObjects`, but does not decode the entries. @throws UnrepairedLoss. */
 export function listRecords(
@@ -184,9 +184,9 @@ export function listRecords(
   index: BucketIndex,
   bucket: Bucket,
   query: ListQuery,
-  kinds: readonly ('k' | 'o')[] = ['k'],
+  kind: 'k' | 'ko' = 'k',
 ): Promise<RecordListing> {
-  const read = (): Promise<RecordListing> => readRecords(context, index, bucket, query, kinds)
+  const read = (): Promise<RecordListing> => readRecords(context, index, bucket, query, kind)
   return query.acceptsGaps ? read() : context.pools.lostRecords.complete(bucket.id, read)
 }
 async function readRecords(
@@ -194,22 +194,19 @@ async function readRecords(
   index: BucketIndex,
   bucket: Bucket,
   query: ListQuery,
-  kinds: readonly ('k' | 'o')[],
+  kind: 'k' | 'ko',
 ): Promise<RecordListing> {
   // Pending keys are read before the shards, so that a change that completes between the two reads is found in the shards.
   const open = await fewOpenKeys(context, index, bucket, query)
   const directory = index.directoryOf(bucket)
   const { prefix, delimiter } = query
   const indexed = new Set<string>()
-  const sources = kinds.map((kind) => {
-    const source: Source = (after, max) => readPage(directory, { kind, prefix, delimiter, after, max })
-    return open.size === 0
-      ? source
-      : withoutOpenKeys(source, query, open, indexed, (folder) => readAll(directory, kind, folder, PROBE_SIZE))
-  })
+  const all: Source = (after, max) => readPage(directory, { kind, prefix, delimiter, after, max })
+  const source =
+    open.size === 0 ? all : withoutOpenKeys(all, query, open, indexed, (folder) => readAll(directory, kind, folder, PROBE_SIZE))
   const isNeeded = (key: string): boolean => !indexed.has(folderOf(query, key) ?? '')
-  const heads = open.size > 0 ? headSource(context, index, bucket, [...open].sort(compareUtf8), kinds.includes('o'), isNeeded) : undefined
-  return page(context, query, { index: sources, heads })
+  const heads = open.size > 0 ? headSource(context, index, bucket, [...open].sort(compareUtf8), kind === 'ko', isNeeded) : undefined
+  return page(context, query, { index: source, heads })
 }
 
 /**
@@ -344,7 +341,7 @@ export async function listUploads(
     delimiter = ''
     return source(after, max)
   }
-  const { items, ...rest } = await page(context, query, { index: [source], nameOf })
+  const { items, ...rest } = await page(context, query, { index: source, nameOf })
   const uploads = items.map(({ key, value }) => {
     const { key: name, tag } = splitTagged(`m${key}`)
     return { key: name, uploadId: tag, upload: decodeRecord(pb.RgwUpload, value, 'an upload') }

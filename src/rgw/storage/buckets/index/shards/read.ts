@@ -6,8 +6,14 @@ import { type Directory, includes, isFrozen, objectsOf, positionAfter, positionO
 import { IndexItem } from './item.ts'
 import { type Kind, recordOf } from './values.ts'
 
+/**
+ * 'ko' is the entries with and without a delete marker. A key moves between these kinds, so one operation reads both. Two reads could miss
+ * the key, or find it twice.
+ */
+type Kinds = Kind | 'ko'
+
 export interface IndexRange {
-  readonly kind: Kind
+  readonly kind: Kinds
   readonly prefix: string
   readonly after: string
   readonly max: number
@@ -24,32 +30,42 @@ interface ShardPage {
 
 const PAGE_MAX = 1000
 
-async function readObject({ context }: Directory, shard: Shard, oid: string, range: IndexRange): Promise<ShardPage> {
+/** Returns one page for each kind. */
+async function readObject({ context }: Directory, shard: Shard, oid: string, range: IndexRange): Promise<ShardPage[]> {
   const { kind, prefix, after, max, delimiter } = range
-  const keys = { prefix: kind + prefix, after: kind + after, max: Math.min(max, PAGE_MAX) }
+  const keysOf = (one: Kind) => ({ prefix: one + prefix, after: one + after, max: Math.min(max, PAGE_MAX) })
+  const keys = keysOf(kind === 'ko' ? 'k' : kind)
   try {
-    const [xattrs, { bytes, more }] = await context.pools.index.operateRead(oid, (op) =>
-      delimiter ? op.getXattrs().omapGetGroups(keys, delimiter) : op.getXattrs().omapGetPacked(keys),
-    )
-    const items: IndexItem[] = []
-    forEachPair(bytes, (keyFrom, keyTo, from, to) => items.push(new IndexItem(decodeNameAt(bytes, keyFrom + 1, keyTo), bytes, from, to)))
-    return { items, more, mayBeReplaced: isFrozen(shard, xattrs), isMissing: false }
+    const [xattrs, ...pages] = await context.pools.index.operateRead(oid, (op) => {
+      const first = delimiter ? op.getXattrs().omapGetGroups(keys, delimiter) : op.getXattrs().omapGetPacked(keys)
+      if (kind !== 'ko') return first
+      return delimiter ? first.omapGetGroups(keysOf('o'), delimiter) : first.omapGetPacked(keysOf('o'))
+    })
+    return pages.map(({ bytes, more }) => {
+      const items: IndexItem[] = []
+      forEachPair(bytes, (keyFrom, keyTo, from, to) => items.push(new IndexItem(decodeNameAt(bytes, keyFrom + 1, keyTo), bytes, from, to)))
+      return { items, more, mayBeReplaced: isFrozen(shard, xattrs), isMissing: false }
+    })
   } catch (error) {
-    if (isAbsentObject(error)) return { items: [], more: false, mayBeReplaced: true, isMissing: true }
+    if (isAbsentObject(error)) return [{ items: [], more: false, mayBeReplaced: true, isMissing: true }]
     throw error
   }
 }
 
-/** Reads a page of one shard. The page may be shorter than requested, or slightly longer if the shard is hashed. */
+/** Reads a page of one shard. The page may be shorter than requested, or longer if the shard is hashed or the range has two kinds. */
 export async function readShard(directory: Directory, shard: Shard, range: IndexRange): Promise<ShardPage> {
   const objects = objectsOf(directory.bucketId, shard)
-  if (shard.step === 0) return readObject(directory, shard, objects[0] as string, range)
+  if (shard.step === 0) return merged(await readObject(directory, shard, objects[0] as string, range))
   // The hashed objects still hold the keys that have been converted.
   const after = compareUtf8(range.after, shard.low) < 0 ? shard.low : range.after
   const share = range.max / objects.length
   const max = Math.ceil(share + 3 * Math.sqrt(share))
-  const pages = await Promise.all(objects.map((oid) => readObject(directory, shard, oid, { ...range, after, max })))
-  // The merged page is complete up to the first point at which an object has more.
+  return merged((await Promise.all(objects.map((oid) => readObject(directory, shard, oid, { ...range, after, max })))).flat())
+}
+
+/** The merged page is complete up to the first point at which one of the pages has more. */
+function merged(pages: readonly ShardPage[]): ShardPage {
+  if (pages.length === 1) return pages[0] as ShardPage
   const [end] = pages.flatMap(({ items, more }) => (more ? [(items.at(-1) as IndexItem).key] : [])).sort(compareUtf8)
   const items = pages.flatMap((page) => page.items).filter(({ key }) => end === undefined || compareUtf8(key, end) <= 0)
   return {
@@ -75,13 +91,13 @@ export async function readPage(directory: Directory, range: IndexRange): Promise
       list = await directory.reload()
       if (!includes(list, shard)) continue
     }
-    const items = kind === 'k' || kind === 'o' ? page.items.map((item) => recordOf(shard, item)) : page.items
+    const items = kind === 'k' || kind === 'o' || kind === 'ko' ? page.items.map((item) => recordOf(shard, item)) : page.items
     return { items, next: page.more ? items.at(-1)?.key : high?.startsWith(prefix) ? high : undefined }
   }
 }
 
 /** Lists all items of one kind under a prefix. @param max the size of each read. */
-export async function* readAll(directory: Directory, kind: Kind, prefix = '', max = PAGE_MAX): AsyncGenerator<IndexItem> {
+export async function* readAll(directory: Directory, kind: Kinds, prefix = '', max = PAGE_MAX): AsyncGenerator<IndexItem> {
   for (let after: string | undefined = ''; after !== undefined; ) {
     const { items, next } = await readPage(directory, { kind, prefix, after, max })
     yield* items
