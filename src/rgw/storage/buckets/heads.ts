@@ -42,6 +42,8 @@ export interface ReadRange {
   readonly manifests?: Manifests | undefined
   /** @internal Is charged for the manifest before that is read. */
   readonly memory?: MemoryAccount | undefined
+  /** @internal Leaves the manifest unread, so the result's `pieces` and `parts` must not be used. */
+  readonly isHeadOnly?: true
 }
 
 /** Asks for no data, and charges the manifest to an account. */
@@ -101,7 +103,8 @@ export async function openHead(
       if (lease) want?.lease?.owner.own(lease)
       const head = decodeRecord(pb.RgwHead, bytes, 'an object head')
       const [version, dataOffset] = [stat.version, want?.offset ?? 0]
-      if (head.parts === 0) return { key, oid, head, version, data, dataOffset, lease, pieces: piecesOf(head, []), parts: [] }
+      if (head.parts === 0 || want?.isHeadOnly)
+        return { key, oid, head, version, data, dataOffset, lease, pieces: piecesOf(head, []), parts: [] }
       const described = { key, oid, head, version, data: EMPTY_BYTES, dataOffset }
       let parts = want?.manifests?.get(described)
       if (!parts) {

@@ -9,14 +9,14 @@ import type { KeyChange } from './record.ts'
 
 /** Returns undefined if no notification needs the metadata, or if there is no such object. */
 export async function metadataToRemove(
-  objects: Pick<S3Objects, 'open'>,
+  objects: Pick<S3Objects, 'describe'>,
   bucket: Bucket,
   key: string,
   versionId?: string,
 ): Promise<KeyChange['removedMetadata']> {
   if (!notificationsOf(bucket).some(needsMetadata)) return undefined
   try {
-    return (await objects.open(bucket, key, undefined, undefined, versionId)).head.metadata
+    return (await objects.describe(bucket, key, versionId)).metadata
   } catch (error) {
     if (error instanceof S3Error && error.status < 500) return undefined
     throw error

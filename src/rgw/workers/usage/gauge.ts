@@ -157,7 +157,7 @@ export class BucketGauge implements Gauge {
   async #version(key: string, versionId: string): Promise<Totals> {
     await this.#noticeVersioning()
     try {
-      return ofObject((await this.#given.objects.open(this.#bucket, key, undefined, undefined, versionId)).head.size)
+      return ofObject((await this.#given.objects.describe(this.#bucket, key, versionId)).size)
     } catch (error) {
       if (error instanceof S3Error && ABSENT.has(error.code)) return NOTHING
       throw error

@@ -1,7 +1,8 @@
 // Ceph's extensions of bucket notifications, sent as its admin clients send them: filters, single notifications, and a topic's fields.
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { pb } from '../../../../proto/mod.ts'
 import type { S3Event } from '../../../../src/rgw/mod.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { tester } from '../owners/tester.ts'
@@ -112,4 +113,27 @@ test("a topic's endpoint has Ceph's fields", async () => {
   expect((await sns({ Action: 'ListTopics' })).body).toContain(
     '<Persistent>false</Persistent><TimeToLive>None</TimeToLive><MaxRetries>3</MaxRetries><RetrySleepDuration>None</RetrySleepDuration>',
   )
+})
+
+test('a filter and a quota read no manifest during a deletion, because only its own read is charged to the memory budget', async () => {
+  const { s3, rgw } = fixture
+  const object = { Bucket: 'bucket', Key: 'parts' }
+  await configure({ metadata: filters.metadata })
+  await rgw.store.buckets.update(tester.stored('bucket'), (bucket) => ({
+    ...bucket,
+    quota: { enabled: true, maxSize: 1000, maxObjects: -1 },
+  }))
+  const upload = { ...object, UploadId: (await s3.createMultipartUpload({ ...object, Metadata: { color: 'red' } })).UploadId }
+  const { ETag } = await s3.uploadPart({ ...upload, PartNumber: 1, Body: 'x' })
+  await s3.completeMultipartUpload({ ...upload, MultipartUpload: { Parts: [{ PartNumber: 1, ETag }] } })
+  const decodings = vi.spyOn(pb.RgwManifest, 'decode')
+  const remove = rgw.store.objects.heads.remove.bind(rgw.store.objects.heads)
+  let decodedEarlier: number | undefined
+  vi.spyOn(rgw.store.objects.heads, 'remove').mockImplementationOnce((...given) => {
+    decodedEarlier = decodings.mock.calls.length
+    return remove(...given)
+  })
+  await s3.deleteObjects({ Bucket: object.Bucket, Delete: { Objects: [{ Key: object.Key }] } })
+  expect(decodedEarlier).toBe(0)
+  await expect.poll(() => received, { timeout: 30_000 }).toContain('metadata ObjectRemoved parts')
 })

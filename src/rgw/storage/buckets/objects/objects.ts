@@ -93,6 +93,11 @@ export class S3Objects {
     throw new S3Error('NoSuchVersion', undefined, { Key: key, VersionId: versionId })
   }
 
+  /** Like `open`, but does not read the manifest, which can take megabytes. */
+  async describe(bucket: Bucket, key: string, versionId: string | undefined): Promise<Head> {
+    return (await this.open(bucket, key, { offset: 0, length: 0, isHeadOnly: true }, undefined, versionId)).head
+  }
+
   /** The version IDs of other stores are valid only in buckets that have imported some. @throws S3Error InvalidArgument. */
   async checkVersionId(bucket: Bucket, id: string | undefined): Promise<void> {
     if (id === undefined || id === 'null' || isVersionId(id) || bucket.foreignIds || (await this.#reread(bucket)).foreignIds) return
