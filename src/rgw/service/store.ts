@@ -1,7 +1,6 @@
 // The gateway's store: connects buckets, objects, uploads, identities, events and garbage collection on one set of pools.
 
-import { pb } from '../../../proto/mod.ts'
-import { type AbortOptions, abortableCall, SepiolaError, unless } from '../../base/mod.ts'
+import { type AbortOptions, abortableCall, SepiolaError } from '../../base/mod.ts'
 import { isAccountId } from '../access/accounts.ts'
 import type { SignOnSettings } from '../access/openid.ts'
 import { ByteBudget } from '../common/byte-budget.ts'
@@ -14,7 +13,7 @@ import { Buckets } from '../storage/buckets/buckets.ts'
 import type { StoreContext } from '../storage/buckets/context.ts'
 import { GarbageCollector } from '../storage/buckets/gc/collector.ts'
 import { BucketIndex } from '../storage/buckets/index/index.ts'
-import { type Bucket, decodeRecord, encodeRecord } from '../storage/buckets/layout.ts'
+import type { Bucket } from '../storage/buckets/layout.ts'
 import { Manifests } from '../storage/buckets/manifests.ts'
 import { Imports } from '../storage/buckets/objects/imports.ts'
 import { Multipart } from '../storage/buckets/objects/multipart.ts'
@@ -23,6 +22,7 @@ import { Transitions } from '../storage/buckets/objects/transitions.ts'
 import { StorageClasses } from '../storage/buckets/storage-classes.ts'
 import { SlowUploads } from '../storage/buckets/stripes/slow-uploads.ts'
 import { Versions } from '../storage/buckets/versions/writes.ts'
+import { readZone } from '../storage/buckets/zone-record.ts'
 import type { Accounts } from '../storage/identities/accounts.ts'
 import { Groups } from '../storage/identities/groups.ts'
 import { ManagedPolicies } from '../storage/identities/managed-policies.ts'
@@ -41,8 +41,6 @@ import { Lifecycle } from '../workers/lifecycle/scheduler.ts'
 import { Replication } from '../workers/replication/mod.ts'
 import { LiveRequests } from '../workers/requests/live.ts'
 import { Usage } from '../workers/usage/mod.ts'
-
-const ZONE_OBJECT = 'zone_info.default'
 
 export class Store {
   readonly context: StoreContext
@@ -170,7 +168,7 @@ export class Store {
     return abortableCall(call, async () => {
       const { root, kind } = this.context.pools
       try {
-        const { name } = decodeRecord(pb.RgwZone, await this.#readOrCreateZone(), 'the zone record')
+        const { name } = await readZone(this.context)
         if (name !== 'default')
           throw new SepiolaError('EIO', `the gateway's pools belong to zone '${name}', but only the zone 'default' is supported`)
       } catch (cause) {
@@ -179,20 +177,6 @@ export class Store {
         throw new SepiolaError('EPERM', `the key has no access to the S3 gateway's pool '${root.poolName}'; ${advice}`, { cause })
       }
     })
-  }
-
-  async #readOrCreateZone(): Promise<Uint8Array> {
-    const { env, pools } = this.context
-    const stored = await unless(pools.root.read(ZONE_OBJECT), 'ENOENT')
-    if (stored) return stored
-    const zone = encodeRecord(pb.RgwZone, { name: 'default', createdMs: env.clock.now() })
-    try {
-      await pools.root.operate(ZONE_OBJECT, (op) => op.create({ exclusive: true }).writeFull(zone))
-      return zone
-    } catch (error) {
-      if (!isCode(error, 'EEXIST')) throw error
-      return pools.root.read(ZONE_OBJECT)
-    }
   }
 
   /** Stops background work, and flushes pending index updates. */

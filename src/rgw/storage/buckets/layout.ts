@@ -125,6 +125,8 @@ export const ACCOUNTS_VERSION = 3
 const RANGES_VERSION = 4
 /** The record version of users of single sign-on. Older gateways would never end their rights. */
 export const SIGN_ON_VERSION = 5
+/** The version of the zone record once copies share data. Older gateways and commands would remove that data with its first owner. */
+export const SHARING_VERSION = 6
 
 /** Copies an object and adds fields. V8 takes several times longer for a spread that is followed by new fields. */
 export const withFields = <T extends object, More extends object>(value: T, more: More): T & More => Object.assign({}, value, more)
@@ -148,7 +150,7 @@ export function decodeRecord<Out extends object>(codec: Codec<never, Out>, bytes
   }
   const { v, compat } = record as unknown as VersionedRecord
   if (v === 0) throw new SepiolaError('EIO', `${what} is damaged: it has no format version`)
-  if (compat > SIGN_ON_VERSION)
+  if (compat > SHARING_VERSION)
     throw new SepiolaError('EIO', `${what} was written by a newer version of Sepiola (record format ${compat}); upgrade Sepiola to read it`)
   return record
 }

@@ -6,7 +6,9 @@ import { RadosError } from '../../../../src/librados/mod.ts'
 import { checkBucket } from '../../../../src/rgw/service/admin/check.ts'
 import { repairBuckets } from '../../../../src/rgw/service/admin/repair.ts'
 import { collectEarly } from '../../../../src/rgw/storage/buckets/gc/early.ts'
+import { SIGN_ON_VERSION } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { MIN_PART_SIZE } from '../../../../src/rgw/storage/buckets/objects/multipart.ts'
+import { readZone } from '../../../../src/rgw/storage/buckets/zone-record.ts'
 import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { INDEX } from '../bucket/gateways.ts'
 import { HOUR } from '../crashes.ts'
@@ -116,6 +118,24 @@ test('copies share nothing until the upgrade is finalized', async () => {
   rados.osdMap.format = 5
   await copy()
   expect(storedReferences(rados).size).toBe(2)
+})
+
+test.for([
+  ['an object', (s3: S3) => s3.copyObject({ Bucket, Key: 'copy', CopySource: `${Bucket}/source` })],
+  ['a part', (s3: S3) => putParts(s3, 'copy', (n, upload) => copyPart(s3, n, upload))],
+] as const)('the commands of release 0.2.0 reject the zone record once %s shares data', async ([, copy]) => {
+  const { s3, rados, store } = await start()
+  await putParts(s3)
+  rados.osdMap.format = 4
+  await copy(s3)
+  const before = await readZone(store.context)
+  expect(before.compat).toBeLessThanOrEqual(SIGN_ON_VERSION)
+  rados.osdMap.format = 5
+  await copy(s3)
+  const after = await readZone(store.context)
+  expect(after.compat).toBeGreaterThan(SIGN_ON_VERSION)
+  expect(after).toMatchObject({ name: before.name, createdMs: before.createdMs })
+  await store.checkZone()
 })
 
 test('a multipart object is copied onto itself without new data, and a copy survives the bucket of its source', async () => {

@@ -9,6 +9,7 @@ import { type GarbageCollector, type Intent, inEntries, referringHead } from '..
 import { addReference, type GcOwner } from '../gc/references.ts'
 import type { OpenedObject } from '../heads.ts'
 import { type Bucket, isCopied, type Piece, stripesIdOf } from '../layout.ts'
+import { excludeEarlierReleases } from '../zone-record.ts'
 
 const REFERENCES_AT_A_TIME = 64
 
@@ -62,6 +63,7 @@ export class SharedPieces {
 
   /** Adds the references. Call `release` or `discard` afterwards. @returns false if the source is gone, so the pieces must not be used. */
   async refer(): Promise<boolean> {
+    await excludeEarlierReleases(this.#context)
     const gc = this.#gc
     const source = this.#source
     const unshared = this.#originals.filter((piece) => !isCopied(source.bucketId, piece))
