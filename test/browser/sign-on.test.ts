@@ -68,7 +68,7 @@ describe.skipIf(!hasChromium || !(await hasProgram('caddy')))('single sign-on', 
 
   test('a user returns to the requested view, and creates a key that reaches only their own folder', async () => {
     const page = await signIn('ada', '#/buckets?bucket=homes')
-    await page.getByRole('link', { name: /^ada/ }).click()
+    await page.getByRole('navigation', { name: 'Your folders' }).getByRole('link', { name: 'ada/' }).click()
     await page.getByText('notes.txt').waitFor()
     await page.getByText('Versioning', { exact: true }).waitFor({ state: 'detached' })
     await page.goto(`${url}#/keys`)
