@@ -36,7 +36,8 @@ export class Spread {
   #timer: TimerHandle | undefined
   readonly #host: SpreadHost
   readonly demand: Demand | undefined
-  #reconnecting: Socket | undefined
+  /** The connections that close after their current request. */
+  #leaving: Socket[] = []
   readonly #threads: Threads
 
   constructor(host: SpreadHost) {
@@ -89,21 +90,24 @@ export class Spread {
     }
   }
 
-  /** Gives a new connection to a thread. */
+  /** Gives a new connection to a thread. Its first request may be heavy, so it avoids the OSD's thread if it can move there later. */
   assign(socket: Socket, pair: KeyPair | undefined): void {
-    const thread = this.#emptiest(this.#wanted(this.total + 1))
+    const thread = this.#emptiest(this.#wanted(pair ? this.total + 1 : Number.POSITIVE_INFINITY))
     if (thread === this.#threads.index) this.#host.accept(socket, pair)
     else this.#send(socket, thread, pair)
   }
 
-  /** The state of TLS cannot move to another thread, so such a client is asked to reconnect, one client at a time. */
+  /** The state of TLS cannot move to another thread, so such a client is asked to reconnect. */
   beforeRequest(socket: Socket, { connection, head, reply }: Exchange): void {
     this.activate(socket, Number.POSITIVE_INFINITY)
     if (head.length !== 0) this.demand?.begin(head.length === 'chunked' ? Number.POSITIVE_INFINITY : head.length)
-    if (!connection.peer.secure || this.#reconnecting?.destroyed === false) return
+    if (!connection.peer.secure) return
+    this.#leaving = this.#leaving.filter(({ destroyed }) => !destroyed)
     const wanted = this.#wanted(Math.max(1, this.#load.get()))
-    if (this.#threads.index >= wanted.start && this.#excessOver(this.#emptiest(wanted)) <= TLS_EXCESS_MAX) return
-    this.#reconnecting = socket
+    // A connection that leaves lowers this thread's load, and raises that of another.
+    const excess = this.#excessOver(this.#emptiest(wanted)) - 2 * this.#leaving.length
+    if (this.#threads.index >= wanted.start && excess <= TLS_EXCESS_MAX) return
+    this.#leaving.push(socket)
     reply.closes = true
   }
 
