@@ -20,6 +20,7 @@ export interface ThreadRange {
   readonly start: number
   readonly end: number
 }
+export const FIRST_THREAD: ThreadRange = { start: 0, end: 1 }
 
 export class Demand {
   /** The number of requests that each streak still lacks. A new gateway is in all streaks, so small requests start no spare thread. */
@@ -41,8 +42,13 @@ export class Demand {
   among(running: number, clients?: number): ThreadRange {
     const threads = clients ?? this.#threads
     if (!this.#hasOsdOnFirst) return { start: 0, end: Math.min(running, threads) }
-    if ((clients ?? this.#active.get()) <= LONE_MAX && this.#streaks.get(LIGHT) <= 0) return { start: 0, end: 1 }
+    if ((clients ?? this.#active.get()) <= LONE_MAX && this.#streaks.get(LIGHT) <= 0) return FIRST_THREAD
     return threads < running ? { start: 1, end: 1 + threads } : { start: 0, end: running }
+  }
+
+  /** For a new connection that can move. Its first request may be heavy, so it gets the OSD's thread only if all threads are in demand. */
+  forNew(running: number): ThreadRange {
+    return { start: this.#hasOsdOnFirst && this.#threads < running ? 1 : 0, end: running }
   }
 
   /** A thread helps only if there is a connection for it. */

@@ -6,7 +6,7 @@ import { ChurnMap, type Logger } from '../../../base/mod.ts'
 import type { TimerHandle, Timers } from '../../../env/mod.ts'
 import type { KeyPair } from '../../../env/node/certificate-renewal.ts'
 import { detachHandle, type SocketHandle, socketOf } from '../../../env/node/socket-transfer.ts'
-import { Demand, type ThreadRange } from '../../common/threads/demand.ts'
+import { Demand, FIRST_THREAD, type ThreadRange } from '../../common/threads/demand.ts'
 import type { Tally, Threads } from '../../common/threads/mod.ts'
 import type { RequestNotes } from '../notes.ts'
 import type { Exchange } from './connection.ts'
@@ -90,9 +90,9 @@ export class Spread {
     }
   }
 
-  /** Gives a new connection to a thread. Its first request may be heavy, so it avoids the OSD's thread if it can move there later. */
+  /** Gives a new connection to a thread. */
   assign(socket: Socket, pair: KeyPair | undefined): void {
-    const thread = this.#emptiest(this.#wanted(pair ? this.total + 1 : Number.POSITIVE_INFINITY))
+    const thread = this.#emptiest(pair ? this.#wanted(this.total + 1) : (this.demand?.forNew(this.#threads.running) ?? FIRST_THREAD))
     if (thread === this.#threads.index) this.#host.accept(socket, pair)
     else this.#send(socket, thread, pair)
   }
@@ -130,7 +130,7 @@ export class Spread {
     return this.#of(this.#threads.index) - this.#of(thread)
   }
   #wanted(clients?: number): ThreadRange {
-    return this.demand?.among(this.#threads.running, clients) ?? { start: 0, end: 1 }
+    return this.demand?.among(this.#threads.running, clients) ?? FIRST_THREAD
   }
   #emptiest({ start, end }: ThreadRange): number {
     const open = (thread: number): number => this.#connections.get(String(thread))

@@ -25,6 +25,8 @@ test.each([
     const [start, end] = ranges[Number(hasOsdOnFirst)] ?? []
     expect(second.among(RUNNING)).toEqual({ start, end })
     expect(second.among(1)).toEqual({ start: 0, end: 1 })
+    expect(second.forNew(RUNNING)).toEqual({ start: hasOsdOnFirst && end !== RUNNING ? 1 : 0, end: RUNNING })
+    expect(second.forNew(1)).toEqual({ start: 0, end: 1 })
     second.begin(1 << 20)
     first.note(bytes, isPut)
     const wanted = first.among(RUNNING)
