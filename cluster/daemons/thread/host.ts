@@ -1,4 +1,4 @@
-// Runs a server's gateway on several threads, as one daemon. It starts with one thread, and adds the others when it is busy. If a thread
+// Runs a server's gateway on several threads, as one daemon. It starts with one worker thread, and adds more when it is busy. If a thread
 // exits, all end, and the next gateway gets new shared memory, so nothing that a thread held can stay charged.
 
 import { randomBytes } from 'node:crypto'
@@ -113,21 +113,26 @@ export class ThreadedGateway implements HostedDaemon {
   async #grow(): Promise<void> {
     const threads = sharedTally(this.#shared.tallies, 'threads')
     while (this.#isRunning && this.#members.length < this.#ports.length) {
-      const isWanted = (await this.#isBusy()) || this.#given.startsAll
+      // A worker takes half a second to start, so the first worker does not wait for a burst of requests.
+      const isWanted =
+        this.#given.startsAll || this.#workers.length === 0 ? await sleep(CHECK_MS, true, { ref: false }) : await this.#isBusy()
       if (!isWanted || !this.#isRunning || threads.get(MAY_GROW) === 0) continue
       await this.#add()
       threads.add(1)
     }
   }
 
-  /** Watches the threads for a moment. */
+  get #workers(): GatewayWorker[] {
+    return this.#members.filter((member) => member instanceof GatewayWorker)
+  }
+
+  /** Watches the workers for a moment. */
   async #isBusy(): Promise<boolean> {
     const { length } = this.#members
-    // The OSD's thread serves few clients once there is another thread.
-    const watched = this.#members.slice(this.#shared.hasOsdOnFirst && length > 1 ? 1 : 0)
-    const activeMs = (): number => watched.reduce((sum, member) => sum + member.activeMs, 0) / watched.length
+    const workers = this.#workers
+    const activeMs = (): number => workers.reduce((sum, worker) => sum + worker.activeMs, 0) / workers.length
     const [before, sinceMs] = [activeMs(), performance.now()]
-    const delayMs = this.#isIdle && !this.#given.startsAll ? Math.ceil(delayToNextTick(sinceMs, IDLE_CHECK_MS)) : CHECK_MS
+    const delayMs = this.#isIdle ? Math.ceil(delayToNextTick(sinceMs, IDLE_CHECK_MS)) : CHECK_MS
     await sleep(delayMs, undefined, { ref: false })
     const share = (activeMs() - before) / (performance.now() - sinceMs)
     this.#isIdle = share < IDLE_SHARE

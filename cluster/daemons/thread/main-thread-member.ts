@@ -1,6 +1,5 @@
 // A gateway's first thread when it is the main thread, which the OSD uses too.
 
-import { performance } from 'node:perf_hooks'
 import { reportedElsewhere } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { type HostedDaemon, type Hosting, hostDaemon } from '../hosted.ts'
@@ -17,10 +16,6 @@ export class MainThreadMember implements Member {
     const failure = Promise.withResolvers<Error>()
     this.exited = failure.promise
     this.started = hostDaemon(env, { ...hosting, onFatal: (error, ended) => void ended.then(() => failure.resolve(error)) }, parts)
-  }
-
-  get activeMs(): number {
-    return performance.eventLoopUtilization().active
   }
 
   async call(call: ThreadCall): Promise<void> {

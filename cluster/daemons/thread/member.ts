@@ -7,8 +7,6 @@ export interface Member {
   readonly started: Promise<unknown>
   /** Resolves with the cause. */
   readonly exited: Promise<Error>
-  /** The time that the thread has not spent waiting for events. */
-  readonly activeMs: number
   call(call: ThreadCall): Promise<void>
   /** Closes the member's sockets and files. A gateway has no other state. */
   terminate(): Promise<void>

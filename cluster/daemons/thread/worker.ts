@@ -58,6 +58,7 @@ export class GatewayWorker implements Member {
     )
   }
 
+  /** The time that the thread has not spent waiting for events. */
   get activeMs(): number {
     return this.#worker.performance.eventLoopUtilization().active
   }

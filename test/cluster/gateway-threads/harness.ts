@@ -135,11 +135,16 @@ export class ThreadedServer implements AsyncDisposable {
 
   /** Returns the variable that ends the server's second thread while the file `trigger` exists. */
   killer(): { trigger: string; NODE_OPTIONS: string } {
-    const [script, trigger] = [join(this.folder, 'killer.cjs'), join(this.folder, 'kill')]
+    const trigger = join(this.folder, 'kill')
     const code = `if (require('node:worker_threads').workerData?.membership?.index === 1)
       setInterval(() => require('node:fs').existsSync(${JSON.stringify(trigger)}) && process.exit(7), 20)`
+    return { trigger, NODE_OPTIONS: this.preload(code) }
+  }
+  /** Returns Node's options that run this code first on each thread. */
+  preload(code: string): string {
+    const script = join(this.folder, 'preload.cjs')
     writeDeep(script, code)
-    return { trigger, NODE_OPTIONS: `--require ${script}` }
+    return `--require ${script}`
   }
 
   /** Runs `sepiola cluster`. */

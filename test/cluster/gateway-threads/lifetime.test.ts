@@ -52,11 +52,16 @@ describe.runIf(canSeeThreads)('gateway threads', () => {
 
   test('load adds a thread, which serves HTTPS with the current certificate on a port that no other server can take', async () => {
     await using gateway = new ThreadedServer()
+    // On two cores, the first worker is the last.
+    const NODE_OPTIONS = gateway.preload(
+      "require('node:os').availableParallelism = () => 3; require('node:module').syncBuiltinESMExports()",
+    )
     await gateway.start(
-      { MINIO_BROWSER: 'off', MINIO_DEFAULT_BUCKETS: 'photos', SEPIOLA_GATEWAY_THREADS: '' },
+      { MINIO_BROWSER: 'off', MINIO_DEFAULT_BUCKETS: 'photos', SEPIOLA_GATEWAY_THREADS: '', NODE_OPTIONS },
       gateway.installCertificate('old'),
     )
-    await expect.poll(gateway.underLoad, { ...PATIENTLY, interval: 1 }).toBeGreaterThan(1)
+    const busyWorkers = async (): Promise<number> => (await gateway.underLoad()) - (gateway.onFirstThread() ? 1 : 0)
+    await expect.poll(busyWorkers, { ...PATIENTLY, interval: 1 }).toBe(2)
 
     const { API } = gateway.server
     const hasIpv6 = Object.values(networkInterfaces())
