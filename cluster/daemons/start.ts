@@ -244,6 +244,17 @@ function blockFilesOf(dir: string, first: ClusterLayout): { get(osd: number): st
   return { get: (osd) => (has(first, osd) || has(current(), osd) ? resolve(paths.data(dir, `osd.${osd}`), 'block') : undefined) }
 }
 
+export const loadGateway = () =>
+  Promise.all([
+    import('../../src/librados/mod.ts'),
+    import('../../src/msg/monclient/follow-config.ts'),
+    import('../../src/rgw/mod.ts'),
+    import('../../src/trace/mod.ts'),
+    import('./availability.ts'),
+    import('./prepare-gateway.ts'),
+    import('./only-reader.ts'),
+  ])
+
 async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const { env, dir, layout, daemon, onFatal, parts, memory, options, log } = context
   const { notice, onConnected, threads, onEvent, onRequest, beforeRequest, whilePaused, givenUp, front } = parts
@@ -282,15 +293,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
   }
   const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
   const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }, { prepareGateway }, { onlyReaderCheck }] =
-    await Promise.all([
-      import('../../src/librados/mod.ts'),
-      import('../../src/msg/monclient/follow-config.ts'),
-      import('../../src/rgw/mod.ts'),
-      import('../../src/trace/mod.ts'),
-      import('./availability.ts'),
-      import('./prepare-gateway.ts'),
-      import('./only-reader.ts'),
-    ])
+    await loadGateway()
   const tracer = new Tracer({ env, options, log }, daemon.name)
   // The machines with the monitors may start at any time.
   const patience = isAmongOthers(dir, layout) ? { timeoutMs: 0 } : {}

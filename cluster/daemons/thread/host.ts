@@ -22,6 +22,7 @@ import { GatewayWorker, type WorkerHost } from './worker.ts'
 
 export type ThreadHosting = ThreadSettings & Pick<WorkerHost, 'network'> & { readonly env: Env }
 
+const READY_CHECK_MS = 50
 const CHECK_MS = 250
 /** A thread is added when the running threads work for this share of the time. */
 const BUSY_SHARE = 0.5
@@ -44,7 +45,8 @@ export class ThreadedGateway implements HostedDaemon {
   readonly #ports: (MessagePort | undefined)[][]
   readonly #newMember: (index: number) => Member
   readonly #members: Member[] = []
-  #starting: Member | undefined
+  /** The members that have not started yet, in the order of their indexes. */
+  readonly #coming: Member[] = []
   /** The latest call of each kind, which a new thread has to repeat. */
   readonly #calls = new Map<ThreadCall[0], ThreadCall>()
   #isRunning = true
@@ -84,22 +86,24 @@ export class ThreadedGateway implements HostedDaemon {
   /** Resolves when the first thread has started. */
   static async start(given: ThreadHosting, hosting: Hosting): Promise<ThreadedGateway> {
     const gateway = new ThreadedGateway(given, hosting)
+    // The first worker loads its code meanwhile, so that a burst of requests need not wait for it.
+    if (gateway.#shared.hasOsdOnFirst) gateway.#coming.push(gateway.#newMember(0), gateway.#newMember(1))
     await unlessAborted(hosting.name, gateway.#add(), hosting.signal).catch(async (error: unknown) => {
       await gateway.kill()
       throw error
     })
     gateway.#grow().catch((error: Error) => {
       if (gateway.#isRunning) given.env.log.warn({ daemon: hosting.name, err: error.message }, 'cannot start a further gateway thread')
-      return gateway.#starting?.terminate()
+      return gateway.#coming.pop()?.terminate()
     })
     return gateway
   }
 
   async #add(): Promise<void> {
-    const member = this.#newMember(this.#members.length)
-    this.#starting = member
-    await member.started
-    this.#starting = undefined
+    this.#coming[0] ??= this.#newMember(this.#members.length)
+    const [member] = this.#coming
+    await member.start()
+    this.#coming.shift()
     this.#members.push(member)
     void member.exited.then(async (error) => {
       if (!this.#isRunning) return
@@ -113,12 +117,11 @@ export class ThreadedGateway implements HostedDaemon {
   async #grow(): Promise<void> {
     const threads = sharedTally(this.#shared.tallies, 'threads')
     while (this.#isRunning && this.#members.length < this.#ports.length) {
-      // A worker takes half a second to start, so the first worker does not wait for a burst of requests.
-      const isWanted =
-        this.#given.startsAll || this.#workers.length === 0 ? await sleep(CHECK_MS, true, { ref: false }) : await this.#isBusy()
-      if (!isWanted || !this.#isRunning || threads.get(MAY_GROW) === 0) continue
-      await this.#add()
-      threads.add(1)
+      if (threads.get(MAY_GROW) === 0) await sleep(READY_CHECK_MS, undefined, { ref: false })
+      else if ((this.#given.startsAll || this.#workers.length === 0 || (await this.#isBusy())) && this.#isRunning) {
+        await this.#add()
+        threads.add(1)
+      }
     }
   }
 
@@ -160,7 +163,7 @@ export class ThreadedGateway implements HostedDaemon {
   }
   async kill(): Promise<void> {
     this.#isRunning = false
-    await Promise.all([...this.#members, this.#starting].map((member) => member?.terminate()))
+    await Promise.all([...this.#members, ...this.#coming].map((member) => member.terminate()))
     for (const port of this.#ports.flat()) port?.close()
   }
 }

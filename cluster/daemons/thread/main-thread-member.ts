@@ -8,24 +8,28 @@ import { type Member, runCall } from './member.ts'
 import type { ThreadCall } from './protocol.ts'
 
 export class MainThreadMember implements Member {
-  readonly started: Promise<HostedDaemon>
   readonly exited: Promise<Error>
+  readonly #started: Promise<HostedDaemon>
   #ended: Promise<void> | undefined
 
   constructor(env: Env, hosting: Hosting, parts: InlineParts) {
     const failure = Promise.withResolvers<Error>()
     this.exited = failure.promise
-    this.started = hostDaemon(env, { ...hosting, onFatal: (error, ended) => void ended.then(() => failure.resolve(error)) }, parts)
+    this.#started = hostDaemon(env, { ...hosting, onFatal: (error, ended) => void ended.then(() => failure.resolve(error)) }, parts)
+  }
+
+  async start(): Promise<void> {
+    await this.#started
   }
 
   async call(call: ThreadCall): Promise<void> {
     if (this.#ended) return
-    await runCall(await this.started, call)
+    await runCall(await this.#started, call)
     if (call[0] === 'stop') this.#ended = Promise.resolve()
   }
 
   terminate(): Promise<void> {
-    this.#ended ??= this.started.then((daemon) => daemon.kill(), reportedElsewhere)
+    this.#ended ??= this.#started.then((daemon) => daemon.kill(), reportedElsewhere)
     return this.#ended
   }
 }

@@ -10,6 +10,7 @@ import { limitBuffers } from '../../memory/tune.ts'
 import { followingEnv } from '../following-env.ts'
 import { type HostedDaemon, hostDaemon } from '../hosted.ts'
 import { logUnhandledRejections } from '../rejections.ts'
+import { loadGateway } from '../start.ts'
 import { runCall } from './member.ts'
 import type { ThreadCall, ThreadEvent, ThreadStart } from './protocol.ts'
 
@@ -54,9 +55,12 @@ export function threadMain(parent: MessagePort, data: ThreadStart): void {
       () => post('done'),
       (error: Error) => post('failed', error instanceof SepiolaError ? error.code : 'EIO', error.message, causesOf(error)),
     )
-  const started = start(data, post)
-  let last = answer(started).then(keepCompiledCode)
-  parent.on('message', (call: ThreadCall) => {
-    last = answer(last.then(async () => runCall(await started, call)))
+  const loaded = loadGateway()
+  parent.once('message', () => {
+    const started = loaded.then(() => start(data, post))
+    let last = answer(started).then(keepCompiledCode)
+    parent.on('message', (call: ThreadCall) => {
+      last = answer(last.then(async () => runCall(await started, call)))
+    })
   })
 }

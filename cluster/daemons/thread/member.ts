@@ -4,9 +4,9 @@ import type { HostedDaemon } from '../hosted.ts'
 import type { ThreadCall } from './protocol.ts'
 
 export interface Member {
-  readonly started: Promise<unknown>
   /** Resolves with the cause. */
   readonly exited: Promise<Error>
+  start(): Promise<void>
   call(call: ThreadCall): Promise<void>
   /** Closes the member's sockets and files. A gateway has no other state. */
   terminate(): Promise<void>

@@ -38,7 +38,7 @@ export interface ThreadStart extends Pick<ThreadSettings, 'authorities'> {
   readonly bridge: MessagePort
 }
 
-/** A call to the daemon. The thread runs the calls in order, and answers each with `done` or `failed`. Its start counts as the first call. */
+/** A call to the daemon. The thread runs the calls in order, and answers each with `done` or `failed`. The first message is `start` instead, which is answered in the same way. */
 export type ThreadCall = readonly ['stop'] | readonly ['setPaused', boolean] | readonly ['setLinks', Links] | readonly ['setFaults', Faults]
 
 export type ThreadEvent =

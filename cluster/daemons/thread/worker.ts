@@ -21,7 +21,6 @@ function threadScript(): URL {
 }
 
 export class GatewayWorker implements Member {
-  readonly started: Promise<void>
   readonly exited: Promise<Error>
   readonly #worker: Worker
   readonly #calls: PromiseWithResolvers<void>[] = []
@@ -36,7 +35,6 @@ export class GatewayWorker implements Member {
     const worker = new Worker(threadScript(), { name, workerData: { ...start, bridge }, transferList, resourceLimits })
     acceptFromThread(port1, network)
     this.#worker = worker
-    this.started = this.#answer()
     worker.on('message', (event: ThreadEvent) => {
       if (event[0] === 'done') this.#calls.shift()?.resolve()
       else if (event[0] === 'failed') this.#calls.shift()?.reject(causedBy(new SepiolaError(event[1], event[2]), ...event[3]))
@@ -63,15 +61,19 @@ export class GatewayWorker implements Member {
     return this.#worker.performance.eventLoopUtilization().active
   }
 
-  #answer(): Promise<void> {
+  #ask(message: ThreadCall | 'start'): Promise<void> {
     const call = Promise.withResolvers<void>()
     this.#calls.push(call)
+    this.#worker.postMessage(message)
     return call.promise
   }
+  /** Until this call, the thread only loads its code. */
+  async start(): Promise<void> {
+    if (this.#hasExited) throw await this.exited
+    await this.#ask('start')
+  }
   async call(message: ThreadCall): Promise<void> {
-    if (this.#hasExited) return
-    this.#worker.postMessage(message)
-    await this.#answer()
+    if (!this.#hasExited) await this.#ask(message)
   }
 
   async terminate(): Promise<void> {
