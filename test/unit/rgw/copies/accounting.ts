@@ -67,7 +67,8 @@ export async function expectAccounted(store: Store, rados: MemoryRados, isCollec
     const name = referencesName(stripePrefix(bucketId, piece))
     if (!records.has(name) && !isCopied(bucketId, piece)) continue
     expect(records.get(name), 'a lost reference').toContain(piece.tag)
-    wanted.set(name, [...(wanted.get(name) ?? []), piece.tag ?? ''].sort())
+    // After an interrupted completion, both the upload and its object have the piece.
+    wanted.set(name, [...new Set(wanted.get(name)).add(piece.tag ?? '')].sort())
   }
   if (!isCollected) return
   expect(
