@@ -6,7 +6,7 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import { delayToNextTick, type Env } from '../../../src/env/mod.ts'
-import { newSharedBudget } from '../../../src/rgw/common/budget-table.ts'
+import { endSharedBudget, newSharedBudget } from '../../../src/rgw/common/budget-table.ts'
 import { Demand } from '../../../src/rgw/common/threads/demand.ts'
 import { JoinedThreads } from '../../../src/rgw/common/threads/joined.ts'
 import type { SharedState } from '../../../src/rgw/common/threads/mod.ts'
@@ -165,5 +165,6 @@ export class ThreadedGateway implements HostedDaemon {
     this.#isRunning = false
     await Promise.all([...this.#members, ...this.#coming].map((member) => member.terminate()))
     for (const port of this.#ports.flat()) port?.close()
+    endSharedBudget(this.#shared.budget)
   }
 }

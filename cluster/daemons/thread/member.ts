@@ -8,7 +8,7 @@ export interface Member {
   readonly exited: Promise<Error>
   start(): Promise<void>
   call(call: ThreadCall): Promise<void>
-  /** Closes the member's sockets and files. A gateway has no other state. */
+  /** Closes the member's sockets and files, and cancels its timers. */
   terminate(): Promise<void>
 }
 

@@ -26,14 +26,25 @@ type Figure = (typeof Figure)[keyof typeof Figure]
 const BELL = 0
 /** The column for the ticket of the first request in the queue. */
 const TICKET = 1
-/** A row fills a cache line. The counter of tickets follows the last row. */
+/** A row fills a cache line. The counter of tickets and the mark of the end follow the last row. */
 const ROW = 16
 /** The most that a cell can hold, and therefore the limit of a shared budget. */
 const FIGURE_MAX = 2 ** 31 - 1
 
-const bytesFor = (threads: number): number => (threads * ROW + 1) * Int32Array.BYTES_PER_ELEMENT
+const bytesFor = (threads: number): number => (threads * ROW + 2) * Int32Array.BYTES_PER_ELEMENT
 
 export const newSharedBudget = (threads: number): SharedArrayBuffer => new SharedArrayBuffer(bytesFor(threads))
+
+/** Ends the waits of all threads. A wait on a thread that lives on would otherwise keep the ended gateway in memory. */
+export function endSharedBudget(buffer: SharedArrayBuffer): void {
+  const cells = new Int32Array(buffer)
+  Atomics.store(cells, cells.length - 1, 1)
+  for (let row = 0; row + ROW < cells.length; row += ROW) wake(cells, row)
+}
+
+function wake(cells: Int32Array, row: number): void {
+  if (Atomics.exchange(cells, row + BELL, 1) === 0) Atomics.notify(cells, row + BELL)
+}
 
 export class BudgetTable {
   readonly threads: number
@@ -84,25 +95,22 @@ export class BudgetTable {
   /** Wakes the thread with the oldest request of the other threads, if that request would fit. */
   offer(freeBytes: number): void {
     const oldest = this.#others.find((row) => this.#at(row + Figure.first) > 0 && this.isOldest(this.#at(row + TICKET)))
-    if (oldest !== undefined && this.#at(oldest + Figure.first) <= freeBytes) this.#wake(oldest)
+    if (oldest !== undefined && this.#at(oldest + Figure.first) <= freeBytes) wake(this.#cells, oldest)
   }
   wakeOthers(): void {
-    for (const row of this.#others) this.#wake(row)
+    for (const row of this.#others) wake(this.#cells, row)
   }
 
   #at(index: number): number {
     return this.#cells[index] as number
   }
 
-  #wake(row: number): void {
-    if (Atomics.exchange(this.#cells, row + BELL, 1) === 0) Atomics.notify(this.#cells, row + BELL)
-  }
-
   /** The wait does not keep the thread alive. */
-  async #listen(onWake: () => void): Promise<never> {
+  async #listen(onWake: () => void): Promise<void> {
     for (;;) {
       await Atomics.waitAsync(this.#cells, this.#own + BELL, 0).value
       Atomics.store(this.#cells, this.#own + BELL, 0)
+      if (Atomics.load(this.#cells, this.#cells.length - 1) !== 0) return
       onWake()
     }
   }

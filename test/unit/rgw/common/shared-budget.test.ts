@@ -2,6 +2,7 @@
 import { expect, test, vi } from 'vitest'
 import type { Env } from '../../../../src/env/mod.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
+import { BudgetTable, endSharedBudget } from '../../../../src/rgw/common/budget-table.ts'
 import { MemoryBudget, newSharedBudget } from '../../../../src/rgw/common/memory-budget.ts'
 
 const MIB = 1 << 20
@@ -68,4 +69,18 @@ test("requests of different threads that wait for each other's memory all finish
   for (let n = 0; n < 3; n++) await pass(25)
   await Promise.all(requests)
   expect(a.usedBytes).toBe(0)
+})
+
+test('no thread waits on a budget that has ended', async () => {
+  const buffer = newSharedBudget(3)
+  const onWake = vi.fn()
+  const [first] = [0, 1, 2].map((thread) => new BudgetTable({ buffer, thread }, onWake))
+  first?.wakeOthers()
+  await expect.poll(() => onWake).toHaveBeenCalledTimes(2)
+  endSharedBudget(buffer)
+  const cells = new Int32Array(buffer)
+  // Each thread clears its own cell when it wakes, which leaves only the mark of the end.
+  await expect.poll(() => cells.filter((cell) => cell !== 0).length).toBe(1)
+  expect(cells.filter((_, index) => Atomics.notify(cells, index) > 0)).toHaveLength(0)
+  expect(onWake).toHaveBeenCalledTimes(2)
 })
