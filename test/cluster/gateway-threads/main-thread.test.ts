@@ -1,6 +1,7 @@
 // By default, a gateway's first thread is the OSD's. It serves a lone client, and gives other work to the workers.
 import { rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
+import { sepiolaOk } from '../../support/program.ts'
 import { canSeeThreads, PATIENTLY, ThreadedServer } from './harness.ts'
 
 const VARIABLES = { MINIO_DEFAULT_BUCKETS: 'photos', SEPIOLA_GATEWAY_THREADS: '' }
@@ -53,5 +54,15 @@ describe.runIf(canSeeThreads)("the gateway on the OSD's thread", () => {
     await Promise.all(written.map(async (key, n) => expect((await gateway.at(n).ok(`GET /photos/${key}`)) === body, key).toBe(true)))
     expect(gateway.server.errors()).not.toContain('osd.0')
     expect(await gateway.server.stop()).toBe(0)
+  })
+
+  test('the threads of a restarted server record one gap in the history', async () => {
+    await using gateway = new ThreadedServer()
+    await gateway.start(VARIABLES)
+    await expect.poll(gateway.underLoad, BUSILY).toBeGreaterThan(1)
+    await gateway.server.stop('SIGKILL')
+    await gateway.start(VARIABLES)
+    await expect.poll(gateway.underLoad, BUSILY).toBeGreaterThan(1)
+    expect((await sepiolaOk(['--dir', gateway.dir, 'activity'])).match(/ gap: /g)).toHaveLength(1)
   })
 })

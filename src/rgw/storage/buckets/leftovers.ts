@@ -105,10 +105,14 @@ export class Leftovers {
   }
 
   async #release(): Promise<void> {
-    const { context, gc } = this.#parts
+    const { context } = this.#parts
     await context.roster?.refresh()
-    // The gateway is ready, and its new threads can no longer be taken for its predecessor's.
-    threadsOf(context).allowGrowth()
+    // New threads can no longer be taken for the predecessor's. They wait for the release, because they would repeat it.
+    await this.#releaseGone().finally(() => threadsOf(context).allowGrowth())
+  }
+
+  async #releaseGone(): Promise<void> {
+    const { context, gc } = this.#parts
     const gone = [...(context.roster?.gone ?? [])]
     if (gone.length === 0) return
     context.log.info({ gateways: gone }, 'releasing the leases of gateways that have exited')
