@@ -67,7 +67,7 @@ With the suffix _FILE, it names a file to read.`,
   ['MINIO_VOLUMES, MINIO_ADDRESS, MINIO_CONSOLE_ADDRESS', 'the defaults of DIR, --address and --console-address'],
   ['MINIO_CONFIG_ENV_FILE', 'a file of NAME=VALUE lines, which override the environment'],
   ['SEPIOLA_KMS_LOST_KEY', 'the NAME of a lost MINIO_KMS_SECRET_KEY, to start without its objects'],
-  ['SEPIOLA_GATEWAY_THREADS', 'the number of threads that serve S3, from 1 to 8 (default: up to one for each core, added under load)'],
+  ['SEPIOLA_GATEWAY_THREADS', 'the number of threads that serve S3, from 1 to 8 (default: two, and under load one for each core)'],
   ...variableRows('SEPIOLA_'),
   ['SEPIOLA_CONSOLE_FAULTS', 'on offers fault injection in the dashboard'],
   [
