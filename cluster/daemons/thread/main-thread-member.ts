@@ -10,7 +10,8 @@ import type { ThreadCall } from './protocol.ts'
 export class MainThreadMember implements Member {
   readonly exited: Promise<Error>
   readonly #started: Promise<HostedDaemon>
-  #ended: Promise<void> | undefined
+  #hasStopped = false
+  #killed: Promise<void> | undefined
 
   constructor(env: Env, hosting: Hosting, parts: InlineParts) {
     const failure = Promise.withResolvers<Error>()
@@ -23,13 +24,13 @@ export class MainThreadMember implements Member {
   }
 
   async call(call: ThreadCall): Promise<void> {
-    if (this.#ended) return
+    if (this.#hasStopped || this.#killed) return
     await runCall(await this.#started, call)
-    if (call[0] === 'stop') this.#ended = Promise.resolve()
+    if (call[0] === 'stop') this.#hasStopped = true
   }
 
-  terminate(): Promise<void> {
-    this.#ended ??= this.#started.then((daemon) => daemon.kill(), reportedElsewhere)
-    return this.#ended
+  async terminate(): Promise<void> {
+    if (!this.#hasStopped) this.#killed ??= this.#started.then((daemon) => daemon.kill(), reportedElsewhere)
+    await this.#killed
   }
 }
