@@ -8,7 +8,7 @@ import { withPasteableCommands } from '../../src/cli/doctor/commands.ts'
 import { ok } from '../../src/cli/doctor/finding.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { withRepositoryOf } from '../../src/mon/core/backups/commands.ts'
-import { program, root, run } from '../support/program.ts'
+import { program, root, run, sepiola } from '../support/program.ts'
 import { runCommandInside } from '../support/run-command.ts'
 import { type RunningServer, runServer } from '../support/server.ts'
 
@@ -109,5 +109,6 @@ test.for([
   ['the folder above', parent],
   ['a mistyped folder', at('dta')],
 ])('with --dir and %s, a command in another directory names the server too', async ([, dir = '']) => {
-  expect((await runCommandInside(['status', '--dir', dir])).stderr).toContain(`pass --dir ${commandWord(folder)} for`)
+  const { stderr } = await sepiola(['status', '--dir', dir], { cwd: mkdtempSync(at('elsewhere-')) })
+  expect(stderr).toContain(`pass --dir ${commandWord(folder)} for`)
 })

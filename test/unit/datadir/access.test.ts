@@ -3,7 +3,7 @@ import fs, { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 import { SepiolaError } from '../../../src/base/mod.ts'
 import { fullDiskNote, withDownMonitors } from '../../../src/datadir/access.ts'
@@ -38,6 +38,9 @@ test('a stopped one is named with what starts it, an absent one with what makes 
     message: `the cluster in ${dir} is not running: start it with 'sepiola up --dir ${dir}'`,
   })
   const far = join(parent, 'a', 'b')
+  // The advice also names a cluster below the working directory, where `npm start` leaves its data.
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(far)
+  onTestFinished(() => cwd.mockRestore())
   for (const [absent, advice] of [
     [far, `the folder of a server or cluster with --dir, or create a cluster with 'sepiola up --dir ${far}'`],
     [parent, `--dir ${dir} for the cluster there`],
