@@ -3,12 +3,13 @@ import { spawn } from 'node:child_process'
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { shellWord } from '../../src/base/text/shell-word.ts'
 import { patternOf, type Sample } from '../support/pages.ts'
 import { unusedPort } from '../support/ports.ts'
 import { root, run, sepiola } from '../support/program.ts'
 
 /** Ports that a new cluster and the servers listen on unless they are told otherwise: on a page they stand as they are. */
-const PORTS = { s3: '9000', nbd: '10809', sftp: '2022', receiver: '8080' } as const
+const PORTS = { s3: '9000', dashboard: '9001', nbd: '10809', sftp: '2022', receiver: '8080' } as const
 /** A page that runs longer is ended, and its current sample fails. */
 export const PAGE_TIMEOUT_MS = 300_000
 /**
@@ -30,6 +31,7 @@ const commands = (ports: Readonly<Record<keyof typeof PORTS, string>>, upFlags: 
 case "$1 $2 $*" in
   *-port*) ;;
   'up '*) set -- "$@" --port-base 0 --s3-port ${ports.s3} ${upFlags} ;;
+  'server '*) export MINIO_ADDRESS=\${MINIO_ADDRESS:-127.0.0.1:${ports.s3}} ;;
   'rbd serve '*) set -- "$@" --port ${ports.nbd} ;;
   'fs serve '*) set -- "$@" --port ${ports.sftp} ;;
 esac
@@ -57,7 +59,13 @@ export interface PageRun {
 export async function runPage(samples: readonly Sample[], upFlags: string, portRange: string): Promise<PageRun> {
   const dir = mkdtempSync(join(tmpdir(), 'sepiola-page-'))
   const home = join(dir, 'home')
-  const ports = { s3: await nextPort(), nbd: await nextPort(), sftp: await nextPort(), receiver: await nextPort() }
+  const ports = {
+    s3: await nextPort(),
+    dashboard: await nextPort(),
+    nbd: await nextPort(),
+    sftp: await nextPort(),
+    receiver: await nextPort(),
+  }
   const withPorts = (text: string): string =>
     Object.entries(PORTS).reduce(
       (all, [name, port]) => all.replace(new RegExp(`\\b${port}\\b`, 'g'), ports[name as keyof typeof PORTS]),
@@ -75,6 +83,9 @@ export async function runPage(samples: readonly Sample[], upFlags: string, portR
       if (sample.prints !== undefined && READS_STATUS.test(sample.text)) {
         writeFileSync(join(dir, `pattern.${i}`), patternOf(withPorts(sample.prints), sample.notes))
         script.push(`for attempt in $(seq 30); do\n${once}\nnode '${MATCHER}' ../out.${i} ../pattern.${i} && break\nsleep 1\ndone`)
+      } else if (sample.notes.serves !== undefined) {
+        const isReady = `grep -qsF -- ${shellWord(withPorts(sample.notes.serves))} ../out.${i}`
+        script.push(`${once} &\nuntil ${isReady}; do kill -0 $!; sleep 0.1; done`)
       } else script.push(once)
     }
     writeFileSync(join(dir, 'page.sh'), `${script.join('\n')}\n`)

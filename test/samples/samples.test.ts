@@ -2,7 +2,7 @@
 // names contain "files".
 import { execFileSync } from 'node:child_process'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { isAsShown, pages, promisedLines, readPage, type Sample, samplesOf } from '../support/pages.ts'
+import { isAsShown, pages, promisedLines, readPage, type Sample, samplesBefore, samplesOf } from '../support/pages.ts'
 import { divideReservedPorts } from '../support/ports.ts'
 import { compile, PAGE_TIMEOUT_MS, type PageRun, runPage } from './page.ts'
 
@@ -34,7 +34,8 @@ const all = pages
   .filter((page) => page.includes(process.env['PAGE'] ?? ''))
   .map((page) => {
     const samples = samplesOf(readPage(page)).map((sample) => ({ sample, why: whyNot(sample) }))
-    return { page, samples, run: samples.filter(({ why }) => why === undefined).map(({ sample }) => sample) }
+    const wanted = samples.flatMap(({ sample }) => [...samplesBefore(page, sample), sample])
+    return { page, samples, run: wanted.filter((sample) => whyNot(sample) === undefined) }
   })
   .filter(({ samples }) => samples.length > 0)
 
@@ -59,7 +60,7 @@ for (const { page, samples, run } of all) {
         const { outcomes, ok } = runs.get(page) as PageRun
         const at = run.indexOf(sample)
         const { ran, output, expected } = outcomes[at] as PageRun['outcomes'][number]
-        expect(ran, 'a sample before it failed').toBe(true)
+        expect(ran, `a sample before it failed:\n${outcomes.findLast((outcome) => outcome.ran)?.output}`).toBe(true)
         const isLast = !outcomes[at + 1]?.ran
         expect(ok || !isLast, `it failed, having printed:\n${output.split('\n').slice(-40).join('\n')}`).toBe(true)
         if (expected !== undefined)

@@ -16,6 +16,10 @@ export interface SampleNotes {
   readonly file?: string
   /** If present, the numbers in the sample's output may differ from run to run. */
   readonly numbers?: string
+  /** The sample keeps running, as in a terminal of its own. The page continues when the sample has printed this text. */
+  readonly serves?: string
+  /** A link to a section of another page. That page's samples run first, up to the end of the section. */
+  readonly after?: string
 }
 export interface Sample {
   readonly line: number
@@ -71,7 +75,7 @@ function fencesOf(lines: readonly string[]): Fence[] {
 function notesBefore(lines: readonly string[], fence: Fence): SampleNotes {
   const notes: Record<string, string> = {}
   for (let i = fence.line - 2; i >= 0; i--) {
-    const found = /^ *<!-- (given|needs|shown|file|numbers): (.+) -->$/.exec(lines[i] as string)
+    const found = /^ *<!-- (given|needs|shown|file|numbers|serves|after): (.+) -->$/.exec(lines[i] as string)
     if (found) notes[found[1] as string] = found[2] as string
     else if (lines[i] !== '') break
   }
@@ -98,23 +102,35 @@ function proseOf(markdown: string): string[] {
   return lines
 }
 
-/** Returns the anchors of a page's headings, as GitHub generates them. */
-export function anchorsOf(markdown: string): Set<string> {
+/** Returns the headings of a page, with the anchors that GitHub generates for them. */
+function headingsOf(markdown: string): { anchor: string; line: number }[] {
   const seen = new Map<string, number>()
-  return new Set(
-    proseOf(markdown).flatMap((line) => {
-      const title = /^#+ (.+)$/.exec(line)?.[1]
-      if (title === undefined) return []
-      const name = title
-        .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
-        .toLowerCase()
-        .replace(/[^\p{L}\p{N} _-]/gu, '')
-        .replaceAll(' ', '-')
-      const count = seen.get(name) ?? 0
-      seen.set(name, count + 1)
-      return [count === 0 ? name : `${name}-${count}`]
-    }),
-  )
+  return proseOf(markdown).flatMap((line, i) => {
+    const title = /^#+ (.+)$/.exec(line)?.[1]
+    if (title === undefined) return []
+    const name = title
+      .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-')
+    const count = seen.get(name) ?? 0
+    seen.set(name, count + 1)
+    return [{ anchor: count === 0 ? name : `${name}-${count}`, line: i + 1 }]
+  })
+}
+
+export const anchorsOf = (markdown: string): Set<string> => new Set(headingsOf(markdown).map(({ anchor }) => anchor))
+
+/** Returns the samples of another page that the reader of a sample has already run, according to its note `after`. */
+export function samplesBefore(page: string, { notes }: Sample): Sample[] {
+  if (notes.after === undefined) return []
+  const [path = '', anchor] = notes.after.split('#')
+  const markdown = readPage(join(dirname(page), path))
+  const headings = headingsOf(markdown)
+  const section = headings.findIndex((heading) => heading.anchor === anchor)
+  if (section < 0) throw new Error(`${page}: ${notes.after} does not exist`)
+  const end = headings[section + 1]?.line ?? Number.POSITIVE_INFINITY
+  return samplesOf(markdown).filter((sample) => sample.line < end && sample.notes.shown === undefined)
 }
 
 const folders = ['src', 'cluster', 'dashboard', 'proto', 'test', 'scripts', 'assembly', 'docs']
