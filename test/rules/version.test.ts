@@ -15,7 +15,7 @@ test("the lock file, the Helm chart and the manual have the package's version", 
   expect([...new Set(tarballs)]).toEqual([`sepiola-${version}.tgz`])
 })
 
-test('the manual and the sources name a release by its version, and only one table has its commit', () => {
+test('the Markdown files and the sources name a release by its version, and only one table has its commit', () => {
   const row = /^\| \d+\.\d+\.\d+ \| (\w+) \|/gm
   const commits = [...read('docs/reference/compatibility.md').matchAll(row)].map((match) => match[1] as string)
   expect(commits.length).toBeGreaterThanOrEqual(4)
@@ -23,8 +23,12 @@ test('the manual and the sources name a release by its version, and only one tab
   const prose = (path: string): string =>
     read(path)
       .replace(row, '')
-      .replace(/--release \w+|CHANGELOG\.md#[\w-]+/g, '')
-  const pages = globSync('{README,docs/**/*,proto/*}.md', { cwd: join(import.meta.dirname, '../..') })
+      .replace(/--release \w+/g, '')
+  const pages = globSync(['*.md', '{deploy,docs,examples,proto,test}/**/*.md'], {
+    cwd: join(import.meta.dirname, '../..'),
+    exclude: ['**/node_modules'],
+  })
+  expect(pages).toContain('CHANGELOG.md')
   const namesCommit = (text: string): boolean => commits.some((commit) => text.includes(commit))
   expect([...pages, ...files].filter((path) => namesCommit(prose(path)))).toEqual([])
 })
