@@ -88,10 +88,8 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
 
 /** Lists all index entries, including delete markers. */
 async function* indexEntries({ index }: Store, bucket: Bucket): AsyncGenerator<[string, DirEntry]> {
-  for (const kind of bucket.versioning === '' ? (['k'] as const) : (['k', 'o'] as const)) {
-    for await (const { key, value } of readAll(index.directoryOf(bucket), kind))
-      yield [key, decodeRecord(pb.RgwDirEntry, value, 'an index entry')]
-  }
+  for await (const { key, value } of readAll(index.directoryOf(bucket), bucket.versioning === '' ? 'k' : 'ko'))
+    yield [key, decodeRecord(pb.RgwDirEntry, value, 'an index entry')]
 }
 
 /** Counts the versions of a key, without trusting any stored sums. */

@@ -89,9 +89,6 @@ export async function settledEntry({ context, index }: Store, bucket: Bucket, ke
   for await (const { gateway, startedMs } of pendingEntries(context, bucket.id, { prefix: `${key}\u0000`, after: '' })) {
     if (!hasLapsed(context, gateway, startedMs)) return undefined
   }
-  for (const kind of ['k', 'o'] as const) {
-    const item = await readFirst(index.directoryOf(bucket), kind, key)
-    if (item?.key === key) return { entry: decodeRecord(pb.RgwDirEntry, item.value, 'an index entry') }
-  }
-  return {}
+  const item = await readFirst(index.directoryOf(bucket), 'ko', key)
+  return item?.key === key ? { entry: decodeRecord(pb.RgwDirEntry, item.value, 'an index entry') } : {}
 }

@@ -124,12 +124,13 @@ class TotalsReader {
   async *#pages(low: string, high: string | undefined): AsyncGenerator<[Kind, IndexItem[]]> {
     const directory = this.#index.directoryOf(this.#bucket)
     const toHigh = (key: string): number => (high === undefined ? -1 : compareUtf8(key, high))
-    for (const kind of ['k', 'o', 'm'] as const) {
+    for (const kind of ['ko', 'm'] as const) {
       for (let after: string | undefined = low; after !== undefined && toHigh(after) < 0; ) {
         this.#signal?.throwIfAborted()
         const { items, next } = await readPage(directory, { kind, prefix: '', after, max: 1000 })
         this.#read.rows += items.length
-        yield [kind, items.filter(({ key }) => toHigh(key) <= 0)]
+        // An entry has the same sums under either kind.
+        yield [kind === 'ko' ? 'k' : kind, items.filter(({ key }) => toHigh(key) <= 0)]
         releasePages(items)
         after = next
       }

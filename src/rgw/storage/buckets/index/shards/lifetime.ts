@@ -111,7 +111,7 @@ export const notEmpty = ({ name }: Pick<Bucket, 'name'>): S3Error => new S3Error
 
 /** Aborts the uploads of a bucket that has no keys. @throws S3Error BucketNotEmpty. */
 export async function checkEmpty(directory: Directory, bucket: Pick<Bucket, 'name'>, abortUpload: AbortUpload): Promise<void> {
-  if ((await readFirst(directory, 'k')) || (await readFirst(directory, 'o'))) throw notEmpty(bucket)
+  if (await readFirst(directory, 'ko')) throw notEmpty(bucket)
   for await (const { key: name } of readAll(directory, 'm')) {
     const { key, tag } = splitTagged(`m${name}`)
     await abortUpload(key, tag)

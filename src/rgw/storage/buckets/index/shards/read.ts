@@ -8,9 +8,9 @@ import { type Kind, recordOf } from './values.ts'
 
 /**
  * 'ko' is the entries with and without a delete marker. A key moves between these kinds, so one operation reads both. Two reads could miss
- * the key, or find it twice.
+ * the key, or find it twice. Only a frozen shard may therefore be read for 'o' alone.
  */
-type Kinds = Kind | 'ko'
+type Kinds = Exclude<Kind, 'o'> | 'ko'
 
 export interface IndexRange {
   readonly kind: Kinds
@@ -20,6 +20,7 @@ export interface IndexRange {
   /** If set, a page may omit the keys that follow another key of the same folder. */
   readonly delimiter?: string
 }
+type ShardRange = Omit<IndexRange, 'kind'> & { readonly kind: Kind | Kinds }
 interface ShardPage {
   readonly items: IndexItem[]
   readonly more: boolean
@@ -31,7 +32,7 @@ interface ShardPage {
 const PAGE_MAX = 1000
 
 /** Returns one page for each kind. */
-async function readObject({ context }: Directory, shard: Shard, oid: string, range: IndexRange): Promise<ShardPage[]> {
+async function readObject({ context }: Directory, shard: Shard, oid: string, range: ShardRange): Promise<ShardPage[]> {
   const { kind, prefix, after, max, delimiter } = range
   const keysOf = (one: Kind) => ({ prefix: one + prefix, after: one + after, max: Math.min(max, PAGE_MAX) })
   const keys = keysOf(kind === 'ko' ? 'k' : kind)
@@ -53,7 +54,7 @@ async function readObject({ context }: Directory, shard: Shard, oid: string, ran
 }
 
 /** Reads a page of one shard. The page may be shorter than requested, or longer if the shard is hashed or the range has two kinds. */
-export async function readShard(directory: Directory, shard: Shard, range: IndexRange): Promise<ShardPage> {
+export async function readShard(directory: Directory, shard: Shard, range: ShardRange): Promise<ShardPage> {
   const objects = objectsOf(directory.bucketId, shard)
   if (shard.step === 0) return merged(await readObject(directory, shard, objects[0] as string, range))
   // The hashed objects still hold the keys that have been converted.
@@ -91,7 +92,7 @@ export async function readPage(directory: Directory, range: IndexRange): Promise
       list = await directory.reload()
       if (!includes(list, shard)) continue
     }
-    const items = kind === 'k' || kind === 'o' || kind === 'ko' ? page.items.map((item) => recordOf(shard, item)) : page.items
+    const items = kind === 'k' || kind === 'ko' ? page.items.map((item) => recordOf(shard, item)) : page.items
     return { items, next: page.more ? items.at(-1)?.key : high?.startsWith(prefix) ? high : undefined }
   }
 }
@@ -106,7 +107,7 @@ export async function* readAll(directory: Directory, kind: Kinds, prefix = '', m
 }
 
 /** Returns the first item of one kind under a prefix. */
-export async function readFirst(directory: Directory, kind: Kind, prefix = ''): Promise<IndexItem | undefined> {
+export async function readFirst(directory: Directory, kind: Kinds, prefix = ''): Promise<IndexItem | undefined> {
   for await (const item of readAll(directory, kind, prefix, 1)) return item
   return undefined
 }
