@@ -39,6 +39,12 @@ exec '${process.execPath}' '${join(root, 'dist', 'sepiola.js')}' "$@"
 `,
 })
 
+/** What the reader does with a sample that is not a shell command, and that has been saved as `file`. */
+function commandFor({ notes }: Sample, file: string): string {
+  if (notes.append !== undefined) return `cat ${file} >> ${notes.append}\n`
+  return notes.file === undefined ? `node ${file}\n` : ':\n'
+}
+
 interface Outcome {
   readonly ran: boolean
   readonly output: string
@@ -77,7 +83,7 @@ export async function runPage(samples: readonly Sample[], upFlags: string, portR
     for (const [i, sample] of samples.entries()) {
       const file = sample.notes.file ?? `sample-${sample.line}.mts`
       if (sample.language !== 'sh') writeFileSync(join(home, file), withPorts(sample.text))
-      const command = sample.language === 'sh' ? withPorts(sample.text) : sample.notes.file ? ':\n' : `node ${file}\n`
+      const command = sample.language === 'sh' ? withPorts(sample.text) : commandFor(sample, file)
       const once = `{\n${command}} > ../out.${i} 2>&1`
       script.push(`{\n${withPorts(sample.notes.given ?? ':')}\n} > ../given.${i} 2>&1`)
       if (sample.prints !== undefined && READS_STATUS.test(sample.text)) {

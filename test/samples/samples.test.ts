@@ -79,7 +79,7 @@ for (const { page, samples, run } of all) {
 test('the programs have no errors of types', async () => {
   const programs = all.flatMap(({ page, samples }) =>
     samples
-      .filter(({ sample }) => sample.language === 'ts')
+      .filter(({ sample }) => sample.language === 'ts' && sample.notes.append === undefined)
       .map(({ sample }) => [sample.notes.file ?? `${page.replaceAll('/', '-')}-${sample.line}.mts`, sample.text]),
   )
   if (programs.length > 0) expect(await compile(Object.fromEntries(programs) as Record<string, string>)).toBe('')

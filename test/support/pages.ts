@@ -14,6 +14,8 @@ export interface SampleNotes {
   readonly shown?: string
   /** The name under which a `ts` sample is saved; it runs when a later sample calls it. */
   readonly file?: string
+  /** The file, saved by an earlier sample, at whose end the reader adds this `ts` sample. */
+  readonly append?: string
   /** If present, the numbers in the sample's output may differ from run to run. */
   readonly numbers?: string
   /** The sample keeps running, as in a terminal of its own. The page continues when the sample has printed this text. */
@@ -75,7 +77,7 @@ function fencesOf(lines: readonly string[]): Fence[] {
 function notesBefore(lines: readonly string[], fence: Fence): SampleNotes {
   const notes: Record<string, string> = {}
   for (let i = fence.line - 2; i >= 0; i--) {
-    const found = /^ *<!-- (given|needs|shown|file|numbers|serves|after): (.+) -->$/.exec(lines[i] as string)
+    const found = /^ *<!-- (given|needs|shown|file|append|numbers|serves|after): (.+) -->$/.exec(lines[i] as string)
     if (found) notes[found[1] as string] = found[2] as string
     else if (lines[i] !== '') break
   }
