@@ -1,5 +1,5 @@
 // Tells a server's gateway whether it is the only reader of its pools. Every RADOS client keeps a session with a monitor, so a single
-// monitor knows them all. The other clients in the server's process, such as the console, read S3 data only through the gateway.
+// monitor knows them all. The other clients in the server's process, such as the dashboard, read S3 data only through the gateway.
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 

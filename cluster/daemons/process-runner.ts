@@ -78,7 +78,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       throw new SepiolaError(
         'EOPNOTSUPP',
         isInConsole
-          ? `cannot inject faults into a server from the command line: start it with SEPIOLA_CONSOLE_FAULTS=on and use its console, or run its daemons as separate processes with 'sepiola up'`
+          ? `cannot inject faults into a server from the command line: start it with SEPIOLA_CONSOLE_FAULTS=on and use its dashboard, or run its daemons as separate processes with 'sepiola up'`
           : `cannot cut or heal a link in a server: run its daemons as separate processes with 'sepiola up'`,
       )
     throw new SepiolaError(

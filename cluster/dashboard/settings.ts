@@ -78,7 +78,7 @@ export function discardDamagedSettings(dir: string, warn: (text: string) => void
   const path = paths.dashboard(dir)
   if (!existsSync(path) || jsonOrUndefined(unlessLost(() => readSmallFile(path).toString()) ?? '')) return
   removeWithCopy(path)
-  warn(`${path} was damaged, and has been reset: the console may have a new port`)
+  warn(`${path} was damaged, and has been reset: the dashboard may have a new port`)
 }
 
 /**

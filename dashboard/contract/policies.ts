@@ -1,4 +1,4 @@
-// The policies that the console writes or offers as samples. test/unit/dashboard/printed-policies.test.ts checks what each allows and refuses.
+// The policies that the dashboard writes or offers as samples. test/unit/dashboard/printed-policies.test.ts checks what each allows.
 import type { KeyAccess } from './access-keys.ts'
 
 const READ_ACTIONS = [
@@ -23,7 +23,7 @@ const WRITE_ACTIONS = [
   'ListMultipartUploadParts',
   'ListBucketMultipartUploads',
 ]
-/** With these, the console shows a bucket's activity, and a restore knows whether versions expire. */
+/** With these, the dashboard shows a bucket's activity, and a restore knows whether versions expire. */
 const HISTORY_ACTIONS = ['GetBucketLogging', 'GetLifecycleConfiguration']
 
 /**

@@ -1,4 +1,4 @@
-// Turns a command into the line that the console prints. A line works when it is pasted into a POSIX shell in any directory: it names the
+// Turns a command into the line that the dashboard prints. A line works when it is pasted into a POSIX shell in any directory: it names the
 // cluster's folder or the S3 endpoint, and every word is quoted. Only credentials come from the reader's own configuration.
 import { withFlags } from '../../src/base/text/quoted-commands.ts'
 import { clusterCall } from './cluster-calls.ts'

@@ -1,4 +1,4 @@
-// Types for what the console learns by listing everything below a folder: the space that it uses, and the names that contain a text.
+// Types for what the dashboard learns by listing everything below a folder: the space that it uses, and the names that contain a text.
 import type { Entry } from './browse.ts'
 
 export const spaceKinds = ['current', 'old', 'uploads'] as const

@@ -9,7 +9,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Prometheus cannot reach {{ $labels.instance }}.
-          description: Check that the server is running, and that its console listens at this address.
+          description: Check that the server is running, and that its dashboard listens at this address.
 
       - alert: SepiolaNotScraped
         expr: absent(up{job="sepiola"})
@@ -24,7 +24,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: The console of {{ $labels.instance }} is running, but its monitors do not respond.
+          summary: The dashboard of {{ $labels.instance }} is running, but its monitors do not respond.
           description: Read the server's output, and run the command doctor.
 
       - alert: SepiolaMetricsMissing
@@ -44,7 +44,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} reports the error {{ $labels.name }}."
-          description: The console's overview names the cause and the remedy.
+          description: The dashboard's overview names the cause and the remedy.
 
       # Backups have their own alerts.
       - alert: SepiolaHealthWarning
@@ -55,7 +55,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} reports the warning {{ $labels.name }}."
-          description: The console's overview names the cause and the remedy.
+          description: The dashboard's overview names the cause and the remedy.
 
       - alert: SepiolaSpaceLow
         expr: ceph_osd_stat_bytes_used{job="sepiola"} / ceph_osd_stat_bytes{job="sepiola"} > 0.8
@@ -117,7 +117,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The backup schedule {{ $labels.schedule }} of {{ $labels.instance }} has the problem "{{ $labels.problem }}".
-          description: The console's page Backups names the cause.
+          description: The dashboard's page Backups names the cause.
 
       - alert: SepiolaBackupFailed
         expr: |
@@ -127,7 +127,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The last backup of {{ $labels.instance }} to {{ $labels.target }} failed, and no schedule retries it.
-          description: The console's page Backups names the cause.
+          description: The dashboard's page Backups names the cause.
 
       - alert: SepiolaNoBackup
         expr: |
@@ -146,7 +146,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: A change in the bucket {{ $labels.bucket }} of {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for {{ $labels.destination }}.
-          description: The console's page Replication names the cause.
+          description: The dashboard's page Replication names the cause.
 
       - alert: SepiolaReplicationFailed
         expr: sepiola_replication_failed_versions{job="sepiola"} > 0
@@ -154,7 +154,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Versions in the bucket {{ $labels.bucket }} of {{ $labels.instance }} could not be replicated to {{ $labels.destination }}.
-          description: The console's page Replication lists them, and can retry them.
+          description: The dashboard's page Replication lists them, and can retry them.
 
       # The output and the live trace drop records by design, so only the lasting records count.
       - alert: SepiolaRequestLogIncomplete

@@ -1,4 +1,4 @@
-// The gateway's internals with which commands and the console add to the request log, and read the activity history.
+// The gateway's internals with which commands and the dashboard add to the request log, and read the activity history.
 
 export { senderName } from './access/principals.ts'
 export { failureOf } from './common/failure.ts'

@@ -131,7 +131,7 @@ describe.skipIf(!existsSync(HELM))('the Helm chart', () => {
     ['existingClaim', { persistence: { existingClaim: 'My Claim' } }],
     ['interval', { serviceMonitor: { enabled: true, interval: '5s' } }],
     ['set serviceMonitor.enabled too', { serviceMonitor: { labels: { release: 'own' } } }],
-    ['needs the console', { serviceMonitor: { enabled: true }, extraEnv: [{ name: 'MINIO_BROWSER', value: 'Off' }] }],
+    ['needs the dashboard', { serviceMonitor: { enabled: true }, extraEnv: [{ name: 'MINIO_BROWSER', value: 'Off' }] }],
     ['release name', {}, 'a'.repeat(39)],
   ])('refuses wrong values with an error that mentions %s', async ([words, values, release = 'sepiola']) => {
     expect(await helm(['template', release, ...WITH_OPERATOR], values)).toMatchObject({ code: 1, stderr: expect.stringContaining(words) })

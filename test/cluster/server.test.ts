@@ -138,7 +138,7 @@ test("the gateway's thread obeys faults, a pause and a kill, and large objects c
   expect(await stop('SIGTERM')).toBe(0)
   expect(errors().trim().split('\n')).toEqual([
     expect.stringMatching(/"error":"SlowDown".*a fault was injected for 'GetObject'.*request failed/),
-    expect.stringMatching(/no gateway has recorded an action of the console.*cluster kill rgw.a/),
+    expect.stringMatching(/no gateway has recorded an action of the dashboard.*cluster kill rgw.a/),
   ])
   expect(await sepiola(commandLine('--memory', '100M'))).toMatchObject({ code: 1, stderr: expect.stringContaining('100 MiB is too low') })
 })

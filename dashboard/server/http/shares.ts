@@ -1,4 +1,4 @@
-// Shares: a limit that all users of the console have in common.
+// Shares: a limit that all users of the dashboard have in common.
 //
 // A party can take half of what the others have left. A party that has nothing can take whatever is free, so that its first
 // request works for as long as possible.

@@ -1,4 +1,4 @@
-// MinIO's health routes on the console's port, which the health checks of many compose files use. A gateway gives the answer.
+// MinIO's health routes on the dashboard's port, which the health checks of many compose files use. A gateway gives the answer.
 import { logUnless } from '../../../src/base/mod.ts'
 import { S3Outage } from '../../../src/s3/client/mod.ts'
 import type { ClusterHost } from '../host.ts'

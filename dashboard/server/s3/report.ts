@@ -1,4 +1,4 @@
-// Reports a sign-in or a change that the console performs itself to a gateway, which records it like a request of its own.
+// Reports a sign-in or a change that the dashboard performs itself to a gateway, which records it like a request of its own.
 import { logFailure } from '../../../src/base/mod.ts'
 import { failureOf, namesIn, newNotes, type RequestNotes } from '../../../src/rgw/for-request-log.ts'
 import type { ClusterHost } from '../host.ts'
@@ -21,7 +21,7 @@ async function report(host: ClusterHost, call: Call, notes: RequestNotes, status
     .catch(
       logFailure(
         host.log.child({ operation, user, address: call.client.address, status }),
-        'no gateway has recorded an action of the console',
+        'no gateway has recorded an action of the dashboard',
       ),
     )
 }

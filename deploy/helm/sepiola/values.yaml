@@ -9,7 +9,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# The root user's access key and secret key, which also sign in to the console.
+# The root user's access key and secret key, which also sign in to the dashboard.
 root:
   user: admin
   # If it is empty, the installation generates a password, and upgrades keep it.
@@ -49,7 +49,7 @@ ingress:
 # The addresses or CIDR ranges of the ingress controller. Forwarded headers from other addresses are ignored.
 trustedProxies: []
 
-# A ServiceMonitor, with which the Prometheus Operator scrapes the console's /metrics.
+# A ServiceMonitor, with which the Prometheus Operator scrapes the dashboard's /metrics.
 serviceMonitor:
   enabled: false
   # The labels by which your Prometheus selects it, such as `release: kube-prometheus-stack`.

@@ -11,7 +11,7 @@ export const isoTime = (ms: number): string => new Date(ms).toISOString()
 export function senderText({ user, accessKey, address, viaConsole }: Described): string {
   const key = accessKey && accessKey !== user ? `key ${accessKey}` : ''
   const who = user && key ? `${user} (${key})` : (user ?? (key || '-'))
-  return [printable(who), address && `from ${address}`, viaConsole && 'in the console'].filter(Boolean).join(' ')
+  return [printable(who), address && `from ${address}`, viaConsole && 'in the dashboard'].filter(Boolean).join(' ')
 }
 
 export function subjectText({ bucket, key, names = {} }: Described): string {

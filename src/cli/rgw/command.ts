@@ -61,7 +61,7 @@ export function adminCommand({ run, ...declared }: AdminDeclaration): Command {
       const timeMs = store.context.env.clock.now()
       try {
         const answer = await run(store, await withStoredNames(store, given), io)
-        // The console reports the commands that it runs, with their sender.
+        // The dashboard reports the commands that it runs, with their sender.
         if (!io.runner) recordChange(store, description.name, given, { timeMs, user: rados.name })
         if (answer !== undefined) printAnswer(answer, given, io)
       } finally {

@@ -36,7 +36,7 @@ export interface RequestSummary {
   readonly accessKey?: string | undefined
   /** The client's IP address. */
   readonly address?: string | undefined
-  /** Set if the console has acted for a browser. */
+  /** Set if the dashboard has acted for a browser. */
   readonly viaConsole?: boolean | undefined
   readonly api: Api
   /** The operation's name, such as PutObject or CreateUser. */

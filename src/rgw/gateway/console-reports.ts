@@ -1,4 +1,4 @@
-// Receives the console's reports (http/console-client.ts), and adds them to the request log. It needs no cluster, so failed sign-ins are
+// Receives the dashboard's reports (http/console-client.ts), and adds them to the request log. It needs no cluster, so failed sign-ins are
 // logged during an outage too.
 import { jsonOrUndefined } from '../../base/mod.ts'
 import { S3Error } from '../common/errors.ts'
@@ -16,7 +16,7 @@ async function receive(wire: WireRequest, requests: RequestLog, secret: string |
   // The proof covers the hash of the report instead of a signature.
   const client = describedClient(new Map([...headers, ['authorization', hash]]), secret)
   const report = jsonOrUndefined(text) as ConsoleReport | undefined
-  if (!client || !report) throw new S3Error('AccessDenied', `Only the console can send a report, with a proof in ${CONSOLE_HEADER}.`)
+  if (!client || !report) throw new S3Error('AccessDenied', `Only the dashboard can send a report, with a proof in ${CONSOLE_HEADER}.`)
   wire.notes.operation = 'ConsoleReport'
   const { operation, method, path, userAgent, status, tookMs, user, accessKey, parameters, failure } = report
   const notes = newNotes()

@@ -14,7 +14,7 @@ export interface ProxySettings {
   readonly trustedProxies?: readonly string[] | undefined
   /** The URL at which clients reach the gateway through a proxy. It may have a path prefix. */
   readonly publicUrl?: string | undefined
-  /** @internal The hosts at which browsers reach the console. */
+  /** @internal The hosts at which browsers reach the dashboard. */
   readonly consoleHosts?: readonly string[] | undefined
 }
 
@@ -50,7 +50,7 @@ export function behindProxies(
     // A proxy that names a bucket in Host does so on purpose.
     const host = (isProxy && isPathStyle(received) && forwardedHost(header)) || received
     const hosts = isPathStyle(host) ? [...new Set([host, received, known?.host ?? host])].filter(isPathStyle) : [host]
-    // A stored page at the console's origin could otherwise use the session of its visitor.
+    // A stored page at the dashboard's origin could otherwise use the session of its visitor.
     if ([...hosts, received, forwardedHost(header)].some((one) => one && consoleHosts.includes(one))) wire.addHeaders(SANDBOX)
     const prefix = prefixAt(host)
     const url = withoutPrefix(wire.url, prefix)
@@ -65,7 +65,7 @@ export function behindProxies(
 
 export interface PeerSettings {
   readonly options: Options
-  /** The secret key of the initial user, with which the console proves whom it speaks for. */
+  /** The secret key of the initial user, with which the dashboard proves whom it speaks for. */
   readonly rootSecret: string | undefined
 }
 
@@ -74,7 +74,7 @@ export function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, { opti
   if (headers.has(CONSOLE_HEADER)) {
     const client = describedClient(headers, rootSecret)
     if (!client) return { ...peer, address: undefined, secure: false }
-    // A browser on the console's machine has sent nothing over a network.
+    // A browser on the dashboard's machine has sent nothing over a network.
     const isLocal = !client.isUnlistedProxy && isLoopback(client.address ?? '')
     return { ...peer, ...client, isConsole: true, secure: client.secure || (isLocal && peer.secure) }
   }

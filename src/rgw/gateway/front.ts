@@ -24,12 +24,12 @@ import { OfflineInfo } from './offline-info.ts'
 import { RequestGate } from './request-gate.ts'
 import { RequestLog, type RequestLogSettings } from './request-log.ts'
 
-/** Returns the console's URL for a browser that has opened this URL, or undefined if that browser cannot reach the console. */
+/** Returns the dashboard's URL for a browser that has opened this URL, or undefined if that browser cannot reach the dashboard. */
 type ConsoleLocator = (opened: URL) => string | undefined
 
 const CONSOLE_UNREACHABLE =
-  'This is the S3 endpoint of Sepiola. Its console has no address that this browser can reach.\n' +
-  'To open the console from here, start the server with --console-address :9001. Behind a proxy, set MINIO_BROWSER_REDIRECT_URL to a separate URL for the console.\n'
+  'This is the S3 endpoint of Sepiola. Its dashboard has no address that this browser can reach.\n' +
+  'To open the dashboard from here, start the server with --console-address :9001. Behind a proxy, set MINIO_BROWSER_REDIRECT_URL to a separate URL for the dashboard.\n'
 
 function redirection(wire: WireRequest, domains: readonly string[], locate: ConsoleLocator): S3Response | undefined {
   const request = parseRequest(wire, domains)
@@ -43,7 +43,7 @@ function redirection(wire: WireRequest, domains: readonly string[], locate: Cons
   return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8', 'cache-control': 'no-store' }, body: CONSOLE_UNREACHABLE }
 }
 
-/** Sends a browser that opens the S3 endpoint to the console, as MinIO does. It needs no cluster, so it works while S3 does not. */
+/** Sends a browser that opens the S3 endpoint to the dashboard, as MinIO does. It needs no cluster, so it works while S3 does not. */
 function withConsoleRedirect(next: Handler, domains: readonly string[], locate: ConsoleLocator | undefined): Handler {
   if (!locate) return next
   return {

@@ -28,7 +28,7 @@ interface RequestLogHost {
   onDropped(consumer: string, records: number): void
 }
 
-/** The history's share of the records that arrive while the gateway is not ready, such as failed sign-ins at the console. */
+/** The history's share of the records that arrive while the gateway is not ready, such as failed sign-ins at the dashboard. */
 const EARLY_MAX = 1000
 
 export class RequestLog {

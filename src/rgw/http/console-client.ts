@@ -1,7 +1,7 @@
-// The console sends S3 requests for a browser, and names that browser's connection in a header. Otherwise every visitor would look local.
+// The dashboard sends S3 requests for a browser, and names that browser's connection in a header. Otherwise every visitor would look local.
 //
-// The header has a proof, so the console needs no place in the list of trusted proxies. The proof is keyed with the root user's secret key,
-// which the console and all gateways know, and covers the request's signature, so it is of no use for another request.
+// The header has a proof, so the dashboard need not be in the list of trusted proxies. The proof is keyed with the root user's secret key,
+// which the dashboard and all gateways know, and covers the request's signature, so it is of no use for another request.
 import { createHmac } from 'node:crypto'
 import { isAddress } from '../access/policies/address.ts'
 import { equalSignatures } from '../access/signatures/version-4.ts'
@@ -10,10 +10,10 @@ import type { Client } from './proxies.ts'
 
 export const CONSOLE_HEADER = 'x-sepiola-console'
 
-/** The console posts a report to this path. It is no valid key of a bucket, because no bucket's name begins with a dot. */
+/** The dashboard posts a report to this path. It is no valid key of a bucket, because no bucket's name begins with a dot. */
 export const REPORT_PATH = '/.sepiola/report'
 
-/** A sign-in or a change that the console has performed without a gateway. A gateway adds it to its request log. */
+/** A sign-in or a change that the dashboard has performed without a gateway. A gateway adds it to its request log. */
 export interface ConsoleReport {
   readonly operation: string
   readonly method: string

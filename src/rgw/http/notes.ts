@@ -20,7 +20,7 @@ export interface RequestNotes {
   /** Undefined until the request has been authenticated. */
   user: string | undefined
   accessKey: string | undefined
-  /** The client, if it has been determined. It differs from the connection's peer behind a proxy or the console. */
+  /** The client, if it has been determined. It differs from the connection's peer behind a proxy or the dashboard. */
   client: { readonly address: string | undefined; readonly isConsole?: boolean | undefined } | undefined
   /** The parameters of an administrative call. The record keeps only those that name a user, a policy or the like. */
   parameters: Iterable<readonly [name: string, value: unknown]> | undefined

@@ -50,7 +50,7 @@ export interface Peer {
   readonly isProxy?: boolean | undefined
   /** Set if the address is that of a proxy which is not trusted. */
   readonly isUnlistedProxy?: boolean | undefined
-  /** Set if the console has sent the request for a browser, which the other fields then describe. */
+  /** Set if the dashboard has sent the request for a browser, which the other fields then describe. */
   readonly isConsole?: boolean | undefined
   /** The path prefix under which the client reaches the gateway. */
   readonly prefix?: string | undefined

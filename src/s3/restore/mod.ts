@@ -1,4 +1,4 @@
-// Shows and restores an earlier state of a versioned bucket, with S3's own requests. The console and `sepiola bucket restore` use it.
+// Shows and restores an earlier state of a versioned bucket, with S3's own requests. The dashboard and `sepiola bucket restore` use it.
 
 export type { BucketAccess } from './history.ts'
 export { pastKeys, wasPresent } from './past.ts'

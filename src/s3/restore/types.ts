@@ -1,4 +1,4 @@
-// The types of a restore. The console's page uses them too, so this file imports nothing.
+// The types of a restore. The dashboard's page uses them too, so this file imports nothing.
 
 /** One key, or all keys with a prefix. */
 export interface Root {

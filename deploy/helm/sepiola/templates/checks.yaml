@@ -7,7 +7,7 @@
   {{- fail "root.password cannot be used with root.existingSecret: remove one of them" }}
 {{- end }}
 {{- if and .Values.ingress.s3.host (eq .Values.ingress.s3.host .Values.ingress.console.host) }}
-  {{- fail "ingress.s3.host and ingress.console.host are the same: give the console its own host name" }}
+  {{- fail "ingress.s3.host and ingress.console.host are the same: give the dashboard its own host name" }}
 {{- end }}
 {{- range $endpoint, $ingress := pick .Values.ingress "s3" "console" }}
   {{- if and $ingress.tlsSecret (not (and $ingress.host $ingress.tls)) }}
@@ -32,7 +32,7 @@
   {{- end }}
   {{- range .Values.extraEnv }}
     {{- if and (has .name (list "MINIO_BROWSER" "SEPIOLA_BROWSER")) (regexMatch "(?i)^(off|false|f|no|0|disabled)$" (toString .value)) }}
-      {{- fail (printf "serviceMonitor.enabled needs the console, which serves /metrics: remove %s from extraEnv" .name) }}
+      {{- fail (printf "serviceMonitor.enabled needs the dashboard, which serves /metrics: remove %s from extraEnv" .name) }}
     {{- end }}
   {{- end }}
 {{- else if or (.Values.serviceMonitor).labels (.Values.serviceMonitor).interval }}

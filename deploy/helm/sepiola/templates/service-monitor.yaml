@@ -12,7 +12,7 @@ spec:
   # The alert rules expect the job name `sepiola`.
   jobLabel: app.kubernetes.io/name
   endpoints:
-    # Only the console's Service has this port. It accepts a pod's IP address as its host name, and plain HTTP even if it has a certificate.
+    # Only the dashboard's Service has this port. It accepts a pod's IP address as its host name, and plain HTTP even if it has a certificate.
     - port: console
       path: /metrics
       honorLabels: true

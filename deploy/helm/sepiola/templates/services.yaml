@@ -17,7 +17,7 @@ metadata:
   name: {{ $name }}-console
   {{- include "sepiola.metadata" . | nindent 2 }}
 spec:
-  # The console and the metrics show why a pod is not ready.
+  # The dashboard and the metrics show why a pod is not ready.
   publishNotReadyAddresses: true
   selector:
     statefulset.kubernetes.io/pod-name: {{ include "sepiola.serverPod" . }}

@@ -1,4 +1,4 @@
-// Tells where in a bucket a caller can work, so that the console offers what can succeed. It authorizes nothing.
+// Tells where in a bucket a caller can work, so that the dashboard offers what can succeed. It authorizes nothing.
 //
 // A policy can allow an action for only some keys, and a question about a folder names no key. So the patterns in the caller's policies serve
 // as sample keys, since each pattern matches its own text. Conditions on a request's headers or an object's tags are assumed to hold.

@@ -1,10 +1,10 @@
-// The rule that decides which buckets a caller sees, in ListBuckets and in the console.
+// The rule that decides which buckets a caller sees, in ListBuckets and in the dashboard.
 //
 // With s3:ListAllMyBuckets, a caller sees all buckets of its account. Without it, as in MinIO, the caller sees the buckets that it can list or
 // locate, except through a grant to everybody. AWS refuses that request, and tests of IAM policies rely on the refusal. It therefore remains
 // for the kinds of caller that AWS has.
 //
-// The console is the only way in for its users, so it also shows the buckets in which the caller can upload, or can use a folder.
+// The dashboard is the only way in for its users, so it also shows the buckets in which the caller can upload, or can use a folder.
 import { forEachLimit } from '../../../base/mod.ts'
 import { userName } from '../../access/accounts.ts'
 import { Query } from '../../http/request.ts'

@@ -1,4 +1,4 @@
-// What a reader of the activity history receives. The console's page uses these types too.
+// What a reader of the activity history receives. The dashboard's page uses these types too.
 import type { Api, RequestKind, TouchedObject } from '../../common/request-record.ts'
 
 export type StreamName = 'deletions' | 'replacements' | 'changes' | 'sign-ins' | 'failures'
