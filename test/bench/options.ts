@@ -10,7 +10,7 @@ export const HELP = `npm run bench -- [--server | --everyday] [--peer NAMES] [--
 
 Starts Sepiola, its previous release and its peers on loopback, in the system's temporary folder. It warms them up, measures them in turn,
 and prints the median and the range of each figure, and the cost of a request. Progress is written to standard error. A figure that was not
-measured stays empty. The exit status is 1 if a load failed. docs/reference/performance.md describes the method.
+measured stays empty. The exit status is 1 if a load failed. docs/reference/benchmarks.md describes the method.
 
 What is compared:
   (default)          the cluster of 'sepiola up', with three OSDs and three replicas
