@@ -46,7 +46,7 @@ const READS = /^(?:GetObject(?: with| of a missing|$)|Head|ListObjects|GET \?loc
 const WRITES = /^(?:PutObject(?: with|$)|DeleteObjects?$|GET \?location)|Copy|Part|Upload/
 const OPENED: Readonly<Record<string, RegExp>> = { download: READS, upload: WRITES, public: new RegExp(`${READS.source}|${WRITES.source}`) }
 
-/** The deliberate differences, by their rows in docs/s3/minio.md. */
+/** The deliberate differences, by their rows in docs/reference/minio-compatibility.md. */
 const DIFFERENCES: Readonly<Record<string, (one: Mismatch) => boolean>> = {
   'A public ACL from a caller with `s3:PutBucketPolicy`': ({ operation, isWider, inMinio, isMigrated }) =>
     isWider &&
@@ -233,7 +233,7 @@ describe('policies from MinIO', () => {
   })
 
   test('the manual lists each difference', () => {
-    const page = readFileSync(join(root, 'docs/s3/minio.md'), 'utf8')
+    const page = readFileSync(join(root, 'docs/reference/minio-compatibility.md'), 'utf8')
     for (const topic of Object.keys(DIFFERENCES)) expect(page).toContain(`\n| ${topic} | `)
   })
 })

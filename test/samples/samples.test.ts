@@ -10,8 +10,7 @@ import { compile, PAGE_TIMEOUT_MS, type PageRun, runPage } from './page.ts'
 const PAGES_AT_ONCE = 2
 /** The flags that leave out the daemons that a page does not use. Starting all nine would take longer than most pages. */
 const UP_FLAGS: readonly (readonly [pages: RegExp, flags: string])[] = [
-  [/^docs\/s3\/lifecycle/, '--mons 1 --mds 0 --no-dashboard'],
-  [/^docs\/s3\//, '--mons 1 --osds 1 --mds 0 --no-dashboard'],
+  [/^docs\/reference\/buckets/, '--mons 1 --mds 0 --no-dashboard'],
   [/^docs\/(start\/librados|block\/)/, '--mons 1 --osds 1 --mds 0 --rgw 0 --no-dashboard'],
   [/^docs\/files\//, '--mons 1 --osds 1 --rgw 0 --no-dashboard'],
 ]

@@ -26,7 +26,7 @@ export const files: Readonly<Record<string, string>> = {
   'typo.json': policy({ Effect: 'Allow', Action: ['s3:GetObjekt'], Resource: ['arn:aws:s3:::*'] }),
 }
 
-/** The deliberate differences (docs/s3/minio.md), with what Sepiola's output must contain instead. */
+/** The deliberate differences (docs/reference/minio-compatibility.md), with what Sepiola's output must contain instead. */
 export const differences: Readonly<Record<string, string>> = {
   '! mb m/data': '"status":"success"',
   '! cp big.txt m/site/': 'QuotaExceeded',

@@ -193,7 +193,8 @@ afterAll(async () => {
 const manual = {
   home: printedIn('operations/single-sign-on', 'homes/'),
   duration: printedIn('operations/single-sign-on', 'sts:DurationSeconds'),
-  alice: printedIn('s3/access-control', 'user/alice'),
+  app: printedIn('s3/access-control', 's3:AbortMultipartUpload'),
+  alice: printedIn('s3/accounts', 'user/alice'),
   network: printedIn('s3/access-control', 'aws:SourceIp'),
   lister: printedIn('s3/iam', 's3:ListBucket'),
   trust: printedIn('s3/iam', 'sts:AssumeRole'),
@@ -243,6 +244,16 @@ test('an IAM user who may list a bucket sees it in the console, and is refused t
   const field = await iam('CreateAccessKey')
   const caller = await withKey({ accessKey: field('AccessKeyId'), secretKey: field('SecretAccessKey') })
   expect(await rightsOf(caller, 'photos')).toEqual({ s3: LIST, console: ['see', 'listTop', 'listOwn', 'listOthers'] })
+  expect(await rightsOf(caller, 'other')).toEqual({ s3: [], console: [] })
+})
+
+test("an application's IAM user can read and write its bucket, and no other bucket", async () => {
+  const iam = (Action: string, more = {}) => callService('iam', { Action, UserName: 'app', ...more })
+  await iam('CreateUser')
+  await iam('PutUserPolicy', { PolicyName: 'photos', PolicyDocument: JSON.stringify(manual.app) })
+  const field = await iam('CreateAccessKey')
+  const caller = await withKey({ accessKey: field('AccessKeyId'), secretKey: field('SecretAccessKey') })
+  expect((await rightsOf(caller, 'photos')).s3).toEqual([...LIST, ...READ, ...WRITE, 'abortOwn'])
   expect(await rightsOf(caller, 'other')).toEqual({ s3: [], console: [] })
 })
 

@@ -1,4 +1,4 @@
-// The format of a setup file (docs/s3/setup-file.md), from which both its reader and its JSON Schema follow.
+// The format of a setup file (docs/reference/setup-file.md), from which both its reader and its JSON Schema follow.
 
 import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { checkPolicyName } from '../../storage/identities/policy-names.ts'

@@ -1,4 +1,4 @@
-// The rule of docs/s3/administration.md: no chain of up to three calls gives a caller more than its documented grants.
+// The rule of docs/reference/s3-administration.md: no chain of up to three calls gives a caller more than its documented grants.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -62,7 +62,7 @@ describe('this version', () => {
 
   test("the test's grants are the rows of the manual's table", () => {
     const section =
-      readFileSync(join(import.meta.dirname, '../../../../docs/s3/administration.md'), 'utf8').split('## Grants that hand out rights')[1] ??
+      readFileSync(join(import.meta.dirname, '../../../../docs/reference/s3-administration.md'), 'utf8').split('## Grants that hand out rights')[1] ??
       ''
     const rows = section.split('\n').filter((line) => line.startsWith('| '))
     const starts = Object.values(grants).map(({ row }) => `| ${row}`)
