@@ -1,6 +1,7 @@
 // The guard behind every administration API: a caller cannot obtain, change or see credentials that have more rights, a wider scope or a
-// longer life than its own. A permission says which calls a caller can make, and the guard says on whom. docs/reference/s3-administration.md lists the
-// grants that hand out rights on purpose. Each function returns the reason for a refusal, or undefined.
+// longer life than its own. A permission says which calls a caller can make, and the guard says on whom.
+// docs/reference/s3-administration.md lists the grants that hand out rights on purpose.
+// Each function returns the reason for a refusal, or undefined.
 import { accountOf, ownerOf } from '../../access/accounts.ts'
 import { isRoot, ownerIdOf } from '../../access/principals.ts'
 import type { User } from '../../storage/identities/users.ts'

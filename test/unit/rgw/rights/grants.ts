@@ -1,4 +1,5 @@
-// What docs/reference/s3-administration.md allows a caller to gain. A fact of oracle.ts passes only if a pattern here matches it. `*` is any text.
+// What docs/reference/s3-administration.md allows a caller to gain. A fact of oracle.ts passes only if a pattern here matches it.
+// `*` is any text.
 import { type Home, isAccount } from './world.ts'
 
 /** Every right that a policy can give in an account. Among standalone users, a policy covers the buckets of the whole tenant. */
