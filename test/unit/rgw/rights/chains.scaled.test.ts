@@ -62,8 +62,9 @@ describe('this version', () => {
 
   test("the test's grants are the rows of the manual's table", () => {
     const section =
-      readFileSync(join(import.meta.dirname, '../../../../docs/reference/s3-administration.md'), 'utf8').split('## Grants that hand out rights')[1] ??
-      ''
+      readFileSync(join(import.meta.dirname, '../../../../docs/reference/s3-administration.md'), 'utf8').split(
+        '## Grants that hand out rights',
+      )[1] ?? ''
     const rows = section.split('\n').filter((line) => line.startsWith('| '))
     const starts = Object.values(grants).map(({ row }) => `| ${row}`)
     expect(rows.slice(1).map((line, index) => line.slice(0, starts[index]?.length))).toEqual(starts)
