@@ -32,6 +32,7 @@ case "$1 $2 $*" in
   *-port*) ;;
   'up '*) set -- "$@" --port-base 0 --s3-port ${ports.s3} ${upFlags} ;;
   'server '*) export MINIO_ADDRESS=\${MINIO_ADDRESS:-127.0.0.1:${ports.s3}} ;;
+  'lab '*) set -- "$@" --port 0 ;;
   'rbd serve '*) set -- "$@" --port ${ports.nbd} ;;
   'fs serve '*) set -- "$@" --port ${ports.sftp} ;;
 esac
