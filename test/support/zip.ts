@@ -1,13 +1,16 @@
-// Reads ZIP archives with two independent programs: Info-ZIP's unzip and Python's zipfile.
+// Reads ZIP archives with independent programs: Info-ZIP's unzip, Python's zipfile, and Java's jar, which reads a stream.
 import { execFile, spawnSync } from 'node:child_process'
 import { writeSync } from 'node:fs'
 import { mkdtemp, open, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
 import { promisify } from 'node:util'
+import { unless } from '../../src/base/mod.ts'
 
 export const hasZipReaders = !spawnSync('unzip', ['-v']).error && !spawnSync('python3', ['-V']).error
-/** A piece that becomes a hole in the saved file. */
+export const hasJar = !spawnSync('jar', ['--version']).error
+/** A piece whose parts become holes in the saved file. */
 export const ZEROS = Buffer.alloc(1 << 20)
 
 const LIST = `
@@ -26,7 +29,7 @@ export async function unzipped(archive: AsyncIterable<Uint8Array>): Promise<Reco
     await using file = await open(path, 'w')
     let at = 0
     for await (const piece of archive) {
-      if (piece !== ZEROS) writeSync(file.fd, piece, 0, piece.length, at)
+      if (piece.buffer !== ZEROS.buffer) writeSync(file.fd, piece, 0, piece.length, at)
       at += piece.length
     }
     await promisify(execFile)('unzip', ['-tq', path])
@@ -34,4 +37,12 @@ export async function unzipped(archive: AsyncIterable<Uint8Array>): Promise<Reco
   } finally {
     await rm(folder, { recursive: true })
   }
+}
+
+/** Returns the names that `jar t` lists from its standard input. It checks each entry's size and checksum. */
+export async function listedByJar(archive: AsyncIterable<Uint8Array>): Promise<string[]> {
+  const listing = promisify(execFile)('jar', ['-J-Dfile.encoding=UTF-8', '-J-Dstdout.encoding=UTF-8', 't'], { maxBuffer: 64 << 20 })
+  // jar may end before it has read the central directory.
+  const [{ stdout }] = await Promise.all([listing, unless(pipeline(archive, listing.child.stdin!), 'EPIPE', 'ERR_STREAM_PREMATURE_CLOSE')])
+  return stdout.split(/\r?\n/).slice(0, -1)
 }

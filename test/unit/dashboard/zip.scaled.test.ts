@@ -1,4 +1,5 @@
 // The dashboard's ZIP archives: their format, their names, and the memory and reads that they use.
+import { createHash, randomBytes } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import { PassThrough } from 'node:stream'
 import { describe, expect, test, vi } from 'vitest'
@@ -7,7 +8,7 @@ import { EntryNames } from '../../../dashboard/server/browse/zip/names.ts'
 import { ZipWriter } from '../../../dashboard/server/browse/zip/writer.ts'
 import type { OpenS3 } from '../../../dashboard/server/s3/gateways.ts'
 import { sized } from '../../support/size.ts'
-import { hasZipReaders, unzipped, ZEROS } from '../../support/zip.ts'
+import { hasJar, hasZipReaders, listedByJar, unzipped, ZEROS } from '../../support/zip.ts'
 
 async function* zipOf(files: readonly (readonly [name: string, pieces: Buffer[]])[]): AsyncGenerator<Uint8Array> {
   const zip = new ZipWriter()
@@ -20,10 +21,30 @@ async function* zipOf(files: readonly (readonly [name: string, pieces: Buffer[]]
   expect(length).toBe(zip.length)
 }
 
+/** Sizes around those of one and two DEFLATE blocks, in pieces that end inside blocks. */
+const AROUND_BLOCKS = [65_534, 65_535, 65_536, 131_070, 131_071].map((size): [string, Buffer[]] => {
+  const data = randomBytes(size)
+  return [
+    `of-${size}`,
+    [data.subarray(0, 1), data.subarray(1, 1), data.subarray(1, 65_535), data.subarray(65_535)].slice(0, size > 65_535 ? 4 : 3),
+  ]
+})
+
+test.skipIf(!hasJar)("Java's streaming reader reads an archive of the announced length", { timeout: 360_000 }, async () => {
+  const large = Array<Buffer>(sized({ short: 2, release: 4097 })).fill(ZEROS)
+  const files = [...AROUND_BLOCKS, ...Object.entries({ 'folder/': [], empty: [], large, 名: [Buffer.from('end')] })]
+  expect(await listedByJar(zipOf(files))).toEqual(files.map(([name]) => name))
+})
+
 describe.skipIf(!hasZipReaders)('unzip and Python read an archive of the announced length', () => {
   test('with many entries', async () => {
     const names = Array.from({ length: sized({ short: 10, release: 70_000 }) }, (_, n) => `名/${n}`)
     expect(Object.keys(await unzipped(zipOf(names.map((name) => [name, []]))))).toEqual(names)
+  })
+
+  test('with entries that end around the end of a block', async () => {
+    const sums = AROUND_BLOCKS.map(([name, pieces]) => [name, createHash('md5').update(Buffer.concat(pieces)).digest('hex')])
+    expect(await unzipped(zipOf(AROUND_BLOCKS))).toEqual(Object.fromEntries(sums))
   })
 
   test('with an entry after a large one', { timeout: 360_000 }, async () => {
@@ -39,6 +60,11 @@ test('no name leaves the target folder or replaces another', () => {
     '/photos//a': '_/photos/_/a',
     'C:\\..\\x\0\n': 'C__.._x__',
     'nul.txt': '_nul.txt',
+    'nul .txt': '_nul .txt',
+    CONIN$: '_CONIN$',
+    'conout$.log': '_conout$.log',
+    'COM¹/LPT³.a': '_COM¹/_LPT³.a',
+    'console.txt': 'console.txt',
     '.env': '.env',
     'A.txt': 'A.txt',
     'a (2).txt': 'a (2).txt',

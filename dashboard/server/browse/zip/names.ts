@@ -3,8 +3,11 @@
 /** File systems allow 255 bytes. The rest is for an extension and a number. */
 const STEM_BYTES_MAX = 224
 
+/** Windows takes these names for devices, also with an extension, and with spaces before it. */
+const DEVICE_NAME = /^(?:con|conin\$|conout\$|prn|aux|nul|(?:com|lpt)[\d¹²³]) *(?:\.|$)/i
+
 function safeParts(segment: string): [stem: string, extension: string] {
-  const safe = segment.replace(/[\p{Cc}\\:*?"<>|]|[. ]$|^$/gu, '_').replace(/^(?:con|prn|aux|nul|com\d|lpt\d)(?:\.|$)/i, '_$&')
+  const safe = segment.replace(/[\p{Cc}\\:*?"<>|]|[. ]$|^$/gu, '_').replace(DEVICE_NAME, '_$&')
   const extension = /\.\w{1,16}$/.exec(safe)?.[0] ?? ''
   const stem = safe.slice(0, safe.length - extension.length)
   if (Buffer.byteLength(stem) <= STEM_BYTES_MAX) return [stem, extension]
