@@ -1,11 +1,11 @@
 // Finds credentials as AWS's tools do: in a profile, a web identity token, a container's endpoint or an EC2 instance.
-import { getCACertificates } from 'node:tls'
 import { fromHttp } from '@aws-sdk/credential-provider-http'
 import { fromIni } from '@aws-sdk/credential-provider-ini'
 import { fromTokenFile } from '@aws-sdk/credential-provider-web-identity'
 import { parseKnownFiles } from '@smithy/core/config'
 import { fromInstanceMetadata } from '@smithy/credential-provider-imds'
 import { Routes } from '../../env/node/http/routes.ts'
+import { trustedCertificates } from '../../env/node/trust.ts'
 import { S3CredentialsError } from './errors.ts'
 import type { S3Credentials } from './types.ts'
 
@@ -55,7 +55,7 @@ export function credentialSource(
   const [description, create] = providerOf(profile) ?? []
   if (!create) return undefined
   return async () => {
-    const routes = new Routes(server.ca === undefined ? {} : { ca: [...getCACertificates(), server.ca].join('\n') })
+    const routes = new Routes(server.ca === undefined ? {} : { ca: [...trustedCertificates(), server.ca].join('\n') })
     const { httpAgent, httpsAgent } = routes
     const clientConfig = { requestHandler: { ...TIMEOUTS, httpAgent, httpsAgent }, region: server.region ?? 'us-east-1' }
     try {

@@ -8,6 +8,7 @@ import type { Duplex } from 'node:stream'
 import * as tls from 'node:tls'
 import { urlToHttpOptions } from 'node:url'
 import { SepiolaError } from '../../../base/mod.ts'
+import { defaultTrust, trustedCertificates } from '../trust.ts'
 import { hostOf, portOf, proxyFor, type Variables } from './proxies.ts'
 
 const CONNECT_TIMEOUT_MS = 30_000
@@ -46,7 +47,7 @@ function proxyHeaders({ username, password }: URL): Record<string, string> {
 function connectToProxy(proxy: URL, { ca }: https.AgentOptions): net.Socket {
   const address = { host: hostOf(proxy), port: Number(portOf(proxy)) }
   if (proxy.protocol === 'http:') return net.connect({ ...address, noDelay: true })
-  const trust = typeof ca === 'string' ? { ca: [...tls.getCACertificates(), ca] } : {}
+  const trust = typeof ca === 'string' ? { ca: [...trustedCertificates(), ca] } : defaultTrust()
   return tls.connect({ ...address, ...trust, ...(net.isIP(address.host) === 0 && { servername: address.host }) })
 }
 
@@ -104,7 +105,8 @@ function plainAgent(options: https.AgentOptions, proxyOf: (server: URL) => URL |
 function secureAgent(options: https.AgentOptions, proxyOf: (server: URL) => URL | undefined, closed: AbortSignal): https.Agent {
   const agent = new https.Agent(options)
   const connectDirectly = agent.createConnection.bind(agent)
-  agent.createConnection = (given, done) => {
+  agent.createConnection = (asked: https.RequestOptions, done) => {
+    const given = asked.ca === undefined ? { ...asked, ...defaultTrust() } : asked
     const server = originOf('https:', given)
     const proxy = proxyOf(server)
     if (!proxy) return connectDirectly(given, done)
