@@ -1,45 +1,35 @@
 // Finds free TCP ports, and reports the ports that are in use.
 
 import { randomInt } from 'node:crypto'
-import { createServer, type Server } from 'node:net'
+import type { Server } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { causedBy } from '../../src/base/causes.ts'
-import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
+import { type ErrorCode, isExpected, SepiolaError, unless } from '../../src/base/mod.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
+import { holdPort, listenFailure, whyPortIsDenied } from '../../src/env/node/ports.ts'
 import { ownAddressesText } from './addresses.ts'
 
+/** Returns undefined if the port is in use. @throws SepiolaError EACCES (the system denies the port), EINVAL. */
 function tryListen(host: string, port: number): Promise<Server | undefined> {
-  return new Promise((resolve, reject) => {
-    const server = createServer()
-    server.once('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'EADDRINUSE') resolve(undefined)
-      else if (error.code === 'EADDRNOTAVAIL')
-        reject(
-          new SepiolaError(
-            'EINVAL',
-            `cannot listen on ${host}: it is not a local address (${ownAddressesText()}). If the machine's address has changed, pass --host`,
-            {
-              cause: error,
-            },
-          ),
-        )
-      else
-        reject(
-          new SepiolaError(error.code === 'EACCES' ? 'EACCES' : 'EINVAL', `cannot listen on ${host}:${port}: ${error.message}`, {
-            cause: error,
-          }),
-        )
-    })
-    server.listen({ host, port, exclusive: true }, () => resolve(server))
+  return holdPort(host, port).catch((cause: NodeJS.ErrnoException) => {
+    const text =
+      cause.code === 'EADDRNOTAVAIL'
+        ? `cannot listen on ${host}: it is not a local address (${ownAddressesText()}). If the machine's address has changed, pass --host`
+        : `cannot listen on ${host}:${port}: ${listenFailure(cause, port)}`
+    throw new SepiolaError(cause.code === 'EACCES' ? 'EACCES' : 'EINVAL', text, { cause })
   })
 }
 const close = (server: Server): Promise<void> => new Promise((resolve) => server.close(() => resolve()))
 
+/** @throws SepiolaError EACCES (the system denies the port), EINVAL. */
 export async function isFree(host: string, port: number): Promise<boolean> {
   const server = await tryListen(host, port)
   if (server) await close(server)
   return server !== undefined
 }
+
+/** Like `isFree`, for a caller that can choose another port. A port that the system has reserved counts as taken. */
+export const isAvailable = async (host: string, port: number): Promise<boolean> => (await unless(isFree(host, port), 'EACCES')) === true
 
 /**
  * Returns the range from which free ports are chosen. The default is below the ephemeral range, so that a restarting daemon finds its port
@@ -67,11 +57,11 @@ export async function freePorts(host: string, count: number, taken: readonly num
       await Promise.all([...found.values()].map(close))
       throw new SepiolaError(
         'EBUSY',
-        `cannot find ${count} free ports on ${host} between ${first} and ${last}: set SEPIOLA_FREE_PORTS to another range`,
+        `cannot find ${count} free ports on ${host} between ${first} and ${last}; they are in use, or the system denies them: set SEPIOLA_FREE_PORTS to another range`,
       )
     }
     const port = randomInt(first, last + 1)
-    const server = found.has(port) || !isUsable(port, taken) ? undefined : await tryListen(host, port)
+    const server = found.has(port) || !isUsable(port, taken) ? undefined : await unless(tryListen(host, port), 'EACCES')
     if (server) found.set(port, server)
   }
   await Promise.all([...found.values()].map(close))
@@ -81,7 +71,7 @@ export async function freePorts(host: string, count: number, taken: readonly num
 /** Returns the ports that follow `port`, or any free ports if one of those is `taken` or in use. */
 export async function portsAfter(host: string, port: number, count: number, taken: readonly number[]): Promise<number[]> {
   const next = Array.from({ length: count }, (_, i) => port + 1 + i)
-  const servers = await Promise.all(next.map((one) => (isUsable(one, taken) ? tryListen(host, one) : undefined)))
+  const servers = await Promise.all(next.map((one) => (isUsable(one, taken) ? unless(tryListen(host, one), 'EACCES') : undefined)))
   await Promise.all(servers.map((server) => server && close(server)))
   return servers.every(Boolean) ? next : freePorts(host, count, taken)
 }
@@ -123,7 +113,7 @@ export const portsOf = (layout: ClusterLayout): number[] => requiredPorts(layout
 /**
  * Checks that all daemons of a cluster can listen.
  * @param held the ports that its running daemons have now.
- * @throws SepiolaError EINVAL or EBUSY, naming the port and the daemon that needs it.
+ * @throws SepiolaError EINVAL, EACCES or EBUSY, naming the port and the daemon that needs it.
  */
 export async function assertPorts(layout: ClusterLayout, held: readonly number[] = []): Promise<void> {
   const takers = new Map<string, PortRequirement>()
@@ -137,7 +127,11 @@ export async function assertPorts(layout: ClusterLayout, held: readonly number[]
   }
   await Promise.all(
     [...takers.values()].map(async ({ host, port, what, flag }) => {
-      let server = await tryListen(host, held.includes(port) ? 0 : port)
+      let server = await tryListen(host, held.includes(port) ? 0 : port).catch((error: unknown) => {
+        if (!isExpected(error, 'EACCES')) throw error
+        const denied = `port ${port} on ${host}, needed for ${what}, is denied because ${whyPortIsDenied(port)}`
+        throw unusablePort('EACCES', `${denied}: choose another`, flag)
+      })
       // Retry, because another process that probes for free ports holds each for a moment.
       for (let tries = 0; !server && tries < 5; tries++) {
         await sleep(100)

@@ -7,7 +7,7 @@ import { AbstractStartedContainer, GenericContainer, type StartedTestContainer }
 import { type AbortOptions, checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import type { CephAccess } from '../../src/datadir/ceph-files.ts'
 import { abortable, killArguments } from '../abortable.ts'
-import { freePorts, isFree, portSeries } from '../config/ports.ts'
+import { freePorts, isAvailable, portSeries } from '../config/ports.ts'
 import type { Variables } from '../environment.ts'
 import { checkFaults, diskFaultWarning, type Faults, machineFaults } from '../faults/injected.ts'
 import { LINK_OPTIONS, type LinkEnd, type LinkOptions, nameOfEnd } from '../faults/link-ends.ts'
@@ -29,7 +29,7 @@ async function choosePorts(mons: number, osds: number): Promise<[s3: number, ...
   for (let tries = 0; tries < 20; tries++) {
     const [base = 0] = await freePorts('0.0.0.0', 1)
     const ports = [...series(base, mons), ...series(portSeries(base).osd, osds)]
-    const areFree = await Promise.all(ports.map((port) => isFree('0.0.0.0', port)))
+    const areFree = await Promise.all(ports.map((port) => isAvailable('0.0.0.0', port)))
     if (areFree.every(Boolean)) return [...(await freePorts('0.0.0.0', 1, ports)), ...ports] as [number]
   }
   throw new SepiolaError('EBUSY', 'cannot find consecutive free ports for the container: set SEPIOLA_FREE_PORTS to another range')

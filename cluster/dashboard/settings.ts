@@ -10,7 +10,7 @@ import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { type ClusterLayout, paths } from '../../src/datadir/layout.ts'
 import { fileError } from '../../src/env/node/mod.ts'
 import { checkRange, DASHBOARD_OPTIONS, type DashboardOptions, invalid } from '../config/options.ts'
-import { freePorts, isFree, portsOf, unusablePort } from '../config/ports.ts'
+import { freePorts, isAvailable, isFree, portsOf, unusablePort } from '../config/ports.ts'
 import { ANY_ORIGIN } from './starter.ts'
 
 export type DashboardSettings = DashboardOptions & Required<Pick<DashboardOptions, 'host' | 'port' | 'password' | 'origins'>>
@@ -96,7 +96,7 @@ export async function chooseSettings(
   const host = asked.host ?? before?.host ?? '127.0.0.1'
   const taken = portsOf(layout)
   const wanted = asked.port ?? before?.port ?? (layout.mons[0]?.port === CEPH_PORTS.monitor ? CEPH_PORTS.exporter : 0)
-  const mayHave = wanted > 0 && !taken.includes(wanted) && ((await isFree(host, wanted)) || wanted === ownPort)
+  const mayHave = wanted > 0 && !taken.includes(wanted) && ((await (asked.port ? isFree : isAvailable)(host, wanted)) || wanted === ownPort)
   if (asked.port && !mayHave)
     throw unusablePort('EBUSY', `port ${wanted} on ${host}, needed for the dashboard, is in use: choose another`, '--dashboard-port')
   if (asked.tls && !layout.s3.tls)

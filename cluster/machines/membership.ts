@@ -22,7 +22,7 @@ import { daemonTls, writeTlsFiles } from '../../src/datadir/tls.ts'
 import type { JoinReply, JoinRequest } from '../../src/mon/types.ts'
 import { formatKey, formatKeyring, parseKeyring } from '../../src/msg/mod.ts'
 import type { ClusterOptions } from '../config/options.ts'
-import { assertPorts, DEFAULT_PORT_BASE, freePorts, isFree, portSeries, portsOf } from '../config/ports.ts'
+import { assertPorts, DEFAULT_PORT_BASE, freePorts, isAvailable, portSeries, portsOf } from '../config/ports.ts'
 import { useS3Tls } from '../config/s3-settings.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 import { forgetFaults } from '../faults/forget.ts'
@@ -54,7 +54,7 @@ export function portChooser(layout: ClusterLayout, { portBase, s3Port }: DaemonR
     const asked = kind === 'rgw' ? s3Port : portBase
     let port = kind === 'rgw' ? (asked ?? DEFAULT_PORTS.s3Port) : portSeries(asked ?? DEFAULT_PORTS.portBase)[kind]
     while (port > 0 && taken.includes(port)) port++
-    if (port === 0 || (asked === undefined && !(await isFree(host, port)))) port = (await freePorts(host, 1, taken))[0] as number
+    if (port === 0 || (asked === undefined && !(await isAvailable(host, port)))) port = (await freePorts(host, 1, taken))[0] as number
     taken.push(port)
     return port
   }

@@ -56,13 +56,13 @@ function defaultPortBase({ dir, host = '127.0.0.1' }: ClusterOptions & { readonl
   return isFixed ? DEFAULT_PORT_BASE : 0
 }
 
-/** The user did not choose the daemons' ports, so they move if another program has taken one. Other machines depend on them, though. */
+/** The user did not choose the daemons' ports, so they move if one is taken or reserved. Other machines depend on them, though. */
 async function startOnFreePorts(profile: Profile, options: ClusterOptions & { readonly dir: string }): Promise<Cluster> {
   for (let attempt = 0, portBase = options.portBase ?? defaultPortBase(options); ; attempt++) {
     try {
       return await Cluster.startAs(profile, { ...options, portBase })
     } catch (error) {
-      const isTaken = isExpected(error, 'EBUSY') && findCause(error, 'unusable-value')?.flag === '--port-base'
+      const isTaken = isExpected(error, 'EBUSY', 'EACCES') && findCause(error, 'unusable-value')?.flag === '--port-base'
       if (
         !isTaken ||
         attempt === PORT_ATTEMPTS ||

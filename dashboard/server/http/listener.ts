@@ -6,6 +6,7 @@ import { type AddressInfo, createServer as createTcpServer, type Server, type So
 import { logFailure, processLog, SepiolaError } from '../../../src/base/mod.ts'
 import { type KeyPair, withRenewal } from '../../../src/env/node/certificate-renewal.ts'
 import { admitClient } from '../../../src/env/node/descriptors.ts'
+import { listenFailure } from '../../../src/env/node/ports.ts'
 
 /** The idle timeout of a connection. An upload has no overall time limit. */
 const SILENT_MS = 600_000
@@ -37,12 +38,17 @@ function byProtocol(plain: Server, secure: Server): Server {
 /** @throws SepiolaError EBUSY, EINVAL. */
 export async function listen(host: string, port: number, serve: RequestListener, certificate?: () => KeyPair): Promise<Listener> {
   const plain = createServer(LIMITS, serve).setTimeout(SILENT_MS)
-  const server = certificate ? byProtocol(plain, withRenewal(createHttpsServer(LIMITS, serve).setTimeout(SILENT_MS), certificate)) : plain
+  const server = certificate
+    ? byProtocol(
+        plain,
+        withRenewal(createHttpsServer({ ...LIMITS, ALPNProtocols: ['http/1.1', 'http/1.0'] }, serve).setTimeout(SILENT_MS), certificate),
+      )
+    : plain
   const sockets = new Set<Socket>()
   server.on('connection', (socket: Socket) => admitClient(socket) && sockets.add(socket.once('close', () => sockets.delete(socket))))
   await once(server.listen({ host, port, exclusive: true }), 'listening').catch((cause: NodeJS.ErrnoException) => {
     if (cause.code === 'EADDRINUSE') throw new SepiolaError('EBUSY', `port ${port} on ${host} is in use by another program`, { cause })
-    throw new SepiolaError('EINVAL', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })
+    throw new SepiolaError('EINVAL', `cannot listen on ${host}:${port}: ${listenFailure(cause, port)}`, { cause })
   })
   // A failed accept loses that connection only.
   server.on('error', logFailure(processLog, 'cannot accept a connection'))

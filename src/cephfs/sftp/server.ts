@@ -6,6 +6,7 @@ import ssh2, { type AuthContext, type Connection, type ServerChannel, type Sessi
 import { type Logger, SepiolaError } from '../../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../../env/mod.ts'
 import { admitClient } from '../../env/node/descriptors.ts'
+import { listenFailure } from '../../env/node/ports.ts'
 import type { Files } from './files.ts'
 import { type AuthorizedKey, fingerprintOf, parseAuthorizedKeys, sameSecret } from './keys.ts'
 import { SftpSession } from './session.ts'
@@ -127,7 +128,7 @@ class Listener {
     return new Promise((resolve, reject) => {
       this.net.once('error', (error: NodeJS.ErrnoException) => {
         const busy = error.code === 'EADDRINUSE'
-        const why = busy ? 'is in use' : `cannot be listened on: ${error.message}`
+        const why = busy ? 'is in use' : `cannot be listened on: ${listenFailure(error, port)}`
         reject(new SepiolaError(busy ? 'EBUSY' : 'EINVAL', `${host}:${port} ${why}`, { cause: error }))
       })
       this.net.listen({ host, port }, () => {

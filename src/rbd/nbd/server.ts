@@ -5,6 +5,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import { checkOptions, checkOverrides, isError, type Logger, SepiolaError, unknownName } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { admitClient } from '../../env/node/descriptors.ts'
+import { listenFailure } from '../../env/node/ports.ts'
 import type { ExportProvider } from '../types.ts'
 import { Budget } from './budget.ts'
 import { NbdConnection } from './connection.ts'
@@ -210,7 +211,8 @@ async function listenOn(server: Server, address: NbdAddress): Promise<NbdAddress
         cause,
       })
     }
-    throw new SepiolaError('EINVAL', `cannot listen on ${shown}: ${message}`, { cause })
+    const why = 'path' in address ? message : listenFailure(cause as Error, address.port)
+    throw new SepiolaError('EINVAL', `cannot listen on ${shown}: ${why}`, { cause })
   }
   const bound = server.address()
   return 'path' in address || typeof bound !== 'object' || bound === null ? address : { host: address.host, port: bound.port }

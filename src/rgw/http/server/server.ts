@@ -10,6 +10,7 @@ import { EMPTY_BYTES, isBytes, isError, type Logger, otherLoopback, releaseBuffe
 import { type Env, withDeadline } from '../../../env/mod.ts'
 import { type KeyPair, withRenewal } from '../../../env/node/certificate-renewal.ts'
 import { admitClient } from '../../../env/node/descriptors.ts'
+import { listenFailure } from '../../../env/node/ports.ts'
 import { isClientError, isCode, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { MINIMUM_BYTES } from '../../common/memory-account.ts'
 import type { MemoryBudget } from '../../common/memory-budget.ts'
@@ -93,7 +94,7 @@ export class HttpServer implements ConnectionHost {
   #newTlsServer(pair: KeyPair, renewed?: () => KeyPair): Server {
     const { shared } = this.#options.threads
     const ticketKeys = shared && Buffer.from(shared.ticketKeys)
-    return withRenewal(createTlsServer({ ...pair, noDelay: true, ALPNProtocols: ['http/1.1'], ticketKeys }), renewed)
+    return withRenewal(createTlsServer({ ...pair, noDelay: true, ALPNProtocols: ['http/1.1', 'http/1.0'], ticketKeys }), renewed)
       .on('secureConnection', (socket) => this.#connect(() => socket))
       .on('tlsClientError', (_error, socket: Socket) => socket.destroy())
   }
@@ -167,7 +168,7 @@ export class HttpServer implements ConnectionHost {
     return new Promise((resolve, reject) => {
       const failed = (error: NodeJS.ErrnoException): void => {
         if (error.code === 'EADDRINUSE') reject(new SepiolaError('EBUSY', `port ${port} on ${host} is in use`, { cause: error }))
-        else reject(new SepiolaError('EINVAL', `cannot listen on ${host}:${port}: ${error.message}`, { cause: error }))
+        else reject(new SepiolaError('EINVAL', `cannot listen on ${host}:${port}: ${listenFailure(error, port)}`, { cause: error }))
       }
       server.once('error', failed)
       server.listen({ host, port, backlog: 1024 }, () => {
