@@ -7,6 +7,7 @@ import { lockDirectory } from '../src/datadir/directory-lock.ts'
 import { inspectDisk } from '../src/datadir/disks.ts'
 import { ownCredentials } from '../src/datadir/identity.ts'
 import { hasCluster, hasJoined, type JoinedLayout, paths, readLayout, writeLayout } from '../src/datadir/layout.ts'
+import { startCommand } from '../src/datadir/running.ts'
 import { assertRunsDaemons, commandWord, createNodeEnv, removeFile } from '../src/env/node/mod.ts'
 import type { JoinReply } from '../src/mon/types.ts'
 import { MON_KEY, parseKeyring } from '../src/msg/mod.ts'
@@ -38,7 +39,7 @@ const QUORUM_MS = 15_000
 async function joinedIn(dir: string, token: string | undefined): Promise<JoinedLayout> {
   const layout = readLayout(dir)
   const other = 'choose another directory with --dir'
-  if (!hasJoined(layout)) throw new SepiolaError('EEXIST', `${dir} holds its own cluster: start it with 'sepiola up', or ${other}`)
+  if (!hasJoined(layout)) throw new SepiolaError('EEXIST', `${dir} holds its own cluster: start it with ${startCommand(dir)}, or ${other}`)
   const cluster = token === undefined ? '' : (await unless(readToken(token), 'EINVAL'))?.cluster
   if (!layout.fsid.startsWith(cluster ?? ''))
     throw new SepiolaError('EEXIST', `${dir} has already joined a cluster, and the token is for a different one: ${other}`)

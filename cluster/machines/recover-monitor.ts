@@ -8,6 +8,7 @@ import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
 import { type ClusterLayout, daemonsOf, isAmongOthers, paths, readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { recordOtherMachines } from '../../src/datadir/other-machines.ts'
+import { startCommand } from '../../src/datadir/running.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { readMonitorMap, recoverMonitorStore } from '../../src/mon/store/recover.ts'
 import type { Runner } from '../daemons/runner.ts'
@@ -85,7 +86,7 @@ async function isolate(dir: string, runner: Runner, place: ClusterLayout['mons']
     request.onProgress('looking for the other monitors')
     await assertNoMajority(dir, [...layout.monHosts, ...known.monHosts], place.id)
     if (known.monHosts.length === 1)
-      throw new SepiolaError('EBUSY', `no recovery is needed: ${monitor} is the only monitor; start it with 'sepiola up'`)
+      throw new SepiolaError('EBUSY', `no recovery is needed: ${monitor} is the only monitor; start it with ${startCommand(dir)}`)
     if (!isConfirmed)
       throw new SepiolaError(
         'EPERM',

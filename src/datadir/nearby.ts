@@ -1,5 +1,5 @@
 // What a command says if its folder holds no cluster. Usually --dir is missing or mistyped, so the advice names the servers and clusters
-// nearby. It mentions a new cluster only if it has found none.
+// nearby. It mentions a new server or cluster only if it has found none.
 import { existsSync, opendirSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
@@ -8,6 +8,9 @@ import { dataDirectoryIn, holdsCluster, isOfServer } from './server-folder.ts'
 
 const ENTRIES_MAX = 1000
 const NAMED_MAX = 5
+const PARENTS_MAX = 3
+/** The folders that the manual and `sepiola up` use. */
+const USUAL_NAMES = ['data', 'sepiola-data']
 const UNLISTABLE = [isMissingPath, 'EACCES', 'EPERM', 'NotCapable', 'PermissionDenied', 'ERR_ACCESS_DENIED']
 
 /** Users know a server by its folder, and not by the data directory inside it. */
@@ -29,13 +32,20 @@ function withSubfolders(folder: string): string[] {
   return found.sort()
 }
 
+/** The parents are not listed, because their other subfolders belong to other projects or users. */
+function aboveWorkingDirectory(): string[] {
+  const parents = Array.from({ length: PARENTS_MAX }, (_, n) => resolve('../'.repeat(n + 1)))
+  return parents.flatMap((parent) => [parent, ...USUAL_NAMES.map((name) => join(parent, name))])
+}
+
 /**
- * Returns a phrase that names the flag for each server or cluster in or directly below the working directory and `dir`, or beside a `dir`
- * that does not exist. Returns undefined if it sees none.
+ * Returns a phrase that names the flag for each server or cluster in or directly below the working directory and `dir`, beside a `dir`
+ * that does not exist, or shortly above the working directory. Returns undefined if it sees none.
  */
 export function nearbyAdvice(dir: string): string | undefined {
   const places = new Set([resolve(), existsSync(dir) ? resolve(dir) : dirname(resolve(dir))])
-  const found = [...new Set([...places].flatMap(withSubfolders).map(dataDirectoryIn))].filter(holdsCluster)
+  const folders = [...[...places].flatMap(withSubfolders), ...aboveWorkingDirectory()]
+  const found = [...new Set(folders.map(dataDirectoryIn))].filter(holdsCluster)
   if (found.length === 0) return undefined
   const flags = found
     .slice(0, NAMED_MAX)
@@ -44,6 +54,8 @@ export function nearbyAdvice(dir: string): string | undefined {
 }
 
 export function noCluster(dir: string, options?: ErrorOptions): SepiolaError {
-  const otherwise = `the folder of a server or cluster with --dir, or create a cluster with 'sepiola up --dir ${commandWord(dir)}'`
+  const create = `create a server with 'sepiola server ${isOfServer(dir) ? commandWord(folderOf(dir)) : './data'}'`
+  const createCluster = `'sepiola up${isOfServer(dir) ? '' : ` --dir ${commandWord(dir)}`}'`
+  const otherwise = `the folder of a server or cluster with --dir, or ${create} or a cluster with ${createCluster}`
   return new SepiolaError('ENOENT', `no cluster in ${dir}: pass ${nearbyAdvice(dir) ?? otherwise}`, options)
 }

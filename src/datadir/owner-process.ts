@@ -6,6 +6,7 @@ import { isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import { isRunning, type ProcessName, pidNamespace, removeFile, stateOf, thisProcess } from '../env/node/mod.ts'
 import { replaceFile } from './files.ts'
 import { hasCluster, paths } from './layout.ts'
+import { isOfServer } from './server-folder.ts'
 
 interface Owner extends ProcessName {
   /** The directory is removed when the owner exits. */
@@ -77,7 +78,7 @@ export function isMoved(dir: string): boolean {
   }
 }
 export const movedText = (dir: string): string =>
-  `${dir} was moved or removed while the cluster was running: start it at its new location with 'sepiola up --dir'`
+  `${dir} was moved or removed while the cluster was running: start it at its new location with ${isOfServer(dir) ? "'sepiola server'" : "'sepiola up --dir'"}`
 
 /** Calls `end` once, when the owner has exited or the directory no longer exists. */
 export function whenAbandoned(dir: string, end: (owner: { isTemporary: boolean; why: string } | undefined) => void): void {

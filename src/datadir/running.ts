@@ -71,6 +71,6 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
     )
   throw new SepiolaError(
     'ESHUTDOWN',
-    `the cluster in ${dir} is not running${dead ? ` (${describeDown(dead)})` : ''}: start it with ${startCommand(dir)}`,
+    `the ${isOfServer(dir) ? `server in ${dirname(dir)}` : `cluster in ${dir}`} is not running${dead ? ` (${describeDown(dead)})` : ''}: start it with ${startCommand(dir)}`,
   )
 }

@@ -117,6 +117,7 @@ describe.skipIf(!hasChromium)('in chromium', () => {
     await page.getByRole('button', { name: 'English' }).click()
     await page.getByRole('button', { name: 'Sign out' }).click()
     await page.getByLabel('Password').waitFor()
+    expect(await page.locator('code').innerText()).toBe('sepiola --dir FOLDER dashboard')
     expect(problems).toEqual([])
   })
 })

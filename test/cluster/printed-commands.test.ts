@@ -91,6 +91,19 @@ test.skipIf(process.platform === 'win32')('every command that the doctor can pri
 test.for([
   'doctor',
   'status',
+  'osd tree',
+  'tell osd.0 version',
+  'rados lspools',
+  'rbd ls',
+  'radosgw-admin bucket list',
+  'fs ls /',
+  'backup status',
+  'activity',
+  'trace',
+  'upgrade status',
+  'machine ls',
+  'cluster kill osd.0',
+  'cluster snapshot state',
   'backup history',
   'user list',
   'cluster ls',
@@ -110,5 +123,12 @@ test.for([
   ['a mistyped folder', at('dta')],
 ])('with --dir and %s, a command in another directory names the server too', async ([, dir = '']) => {
   const { stderr } = await sepiola(['status', '--dir', dir], { cwd: mkdtempSync(at('elsewhere-')) })
+  expect(stderr).toContain(`pass --dir ${commandWord(folder)} for`)
+})
+
+test("in a folder below the server's, a command names the server too", async () => {
+  const cwd = join(folder, 'notes', 'old')
+  mkdirSync(cwd, { recursive: true })
+  const { stderr } = await sepiola(['status'], { cwd, env: { SEPIOLA_DIR: '' } })
   expect(stderr).toContain(`pass --dir ${commandWord(folder)} for`)
 })

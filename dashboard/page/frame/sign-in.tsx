@@ -61,7 +61,7 @@ export function SignIn() {
           <p class="muted">{labels.aboutKey}</p>
         ) : (
           <p class="muted">
-            {labels.whereIsPassword} <CommandLine words={isServer ? ['--dir', 'FOLDER', 'dashboard'] : ['dashboard']} />
+            {labels.whereIsPassword} <CommandLine words={['--dir', 'FOLDER', 'dashboard']} />
           </p>
         )}
       </form>

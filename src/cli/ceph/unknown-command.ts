@@ -6,7 +6,7 @@ import { cephCommands } from './commands.ts'
 const ADVICE: ReadonlyMap<string, string> = new Map([
   ['start', "use 'sepiola up' for a cluster, 'sepiola server DIR' for an S3 server, or 'sepiola cluster start NAME' for one daemon"],
   ['stop', "use 'sepiola down' to stop the cluster"],
-  ['restart', "use 'sepiola down' and then 'sepiola up'"],
+  ['restart', "use 'sepiola down' and then 'sepiola up', or 'sepiola server DIR' for a server"],
 ])
 
 /** @param own the names of the commands that do not go to the monitors. */

@@ -8,7 +8,7 @@ import { reportFaults } from './fault-notes.ts'
 
 export const down = command({
   name: 'down',
-  summary: "Stops all daemons of the data directory D cleanly. Run 'sepiola up' to restart them.",
+  summary: "Stops all daemons of the data directory D cleanly. Run 'sepiola up' or 'sepiola server' to restart them.",
   flags: { dir: DIR_FLAG },
   async run({ globals, io }) {
     const dir = resolve(globals.dir)

@@ -72,7 +72,7 @@ async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, 
   await notify('STOPPING=1')
 }
 
-/** The usual advice for a missing cluster is 'sepiola up', which would not create a server. */
+/** The usual advice for a missing cluster is another --dir, but a service's folder is more likely on a disk that is not mounted. */
 function assertServerExists(dir: string, folder: string): void {
   try {
     readLayout(dir)

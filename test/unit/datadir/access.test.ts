@@ -42,7 +42,10 @@ test('a stopped one is named with what starts it, an absent one with what makes 
   const cwd = vi.spyOn(process, 'cwd').mockReturnValue(far)
   onTestFinished(() => cwd.mockRestore())
   for (const [absent, advice] of [
-    [far, `the folder of a server or cluster with --dir, or create a cluster with 'sepiola up --dir ${far}'`],
+    [
+      far,
+      `the folder of a server or cluster with --dir, or create a server with 'sepiola server ./data' or a cluster with 'sepiola up --dir ${far}'`,
+    ],
     [parent, `--dir ${dir} for the cluster there`],
   ] as const)
     await expect(Rados.connect({ dir: absent, timeoutMs })).rejects.toMatchObject({
