@@ -8,7 +8,7 @@ import { freePorts, isFree, portSeries } from '../../cluster/config/ports.ts'
 import { processIdentity } from '../../src/env/node/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { commandsInside } from '../support/commands-inside.ts'
-import { exited, hasProgram, program, root, run, sepiola, spawn, UpCluster } from '../support/program.ts'
+import { exited, hasProgram, program, run, sepiola, spawn, UpCluster } from '../support/program.ts'
 
 /** A --port-base behind which that many ports of each kind are free. */
 async function freePortBase(counts: ReturnType<typeof portSeries>): Promise<number> {
@@ -219,12 +219,12 @@ describe('up in the foreground', () => {
       })
       expect(out).toMatch(/^HEALTH_OK/)
       expect(out).toMatch(/aws --endpoint-url http:\/\/127\.0\.0\.1:\d+ s3 mb/)
-      const lines = out.split('\n').filter((line) => /^ {2}(export|aws) /.test(line))
+      const lines = out.split('\n').filter((line) => /^ {2}(export|aws|echo) /.test(line))
       expect(lines.length).toBe(4)
       if (haveAws) {
-        const pasted = await run('sh', ['-e', '-c', lines.join('\n')], { cwd: root })
+        const pasted = await run('sh', ['-e', '-c', lines.join('\n')], { cwd: dir })
         expect(pasted.stderr).toBe('')
-        expect(pasted.stdout).toMatch(/package\.json\s*$/)
+        expect(pasted.stdout).toMatch(/hello\.txt\s*$/)
       }
       child.kill('SIGINT')
       expect(await exited(child)).toBe(0)

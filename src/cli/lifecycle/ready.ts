@@ -1,4 +1,5 @@
 // The report that `up` and `join` print when the daemons have started: the cluster's health, its endpoints and commands to try.
+import { join } from 'node:path'
 import {
   type Cluster,
   cephTakesPath,
@@ -11,6 +12,8 @@ import {
 } from '../../../cluster/mod.ts'
 import type { JoinToken } from '../../base/commands/replies.ts'
 import { hostPort } from '../../base/mod.ts'
+import { isInImage } from '../../datadir/server-folder.ts'
+import { invocation, typedIn } from '../../env/node/invocation.ts'
 import { commandWord, setVariables } from '../../env/node/mod.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
@@ -28,21 +31,39 @@ export function printReady(cluster: Cluster, invitation: JoinToken | undefined, 
   }
   const serves = (kind: DaemonKind): boolean => countOf(cluster, down, kind).running > 0
   const isJoined = hasJoined(cluster.layout)
-  const sepiola = globals.dir === './sepiola-data' ? 'npx sepiola' : `npx sepiola --dir ${commandWord(cluster.dir)}`
+  const sepiola = commandFor(cluster.dir)
   const lines = [
     headline(cluster, down),
     '',
     ...indented(clusterEndpoints(cluster)),
-    ...indented(serves('rgw') ? s3Endpoints(cluster) : []),
+    ...indented(serves('rgw') ? s3Endpoints(cluster, down) : []),
     '',
     'Try:',
-    ...indented(serves('rgw') ? s3Commands(cluster) : []),
-    ...indented(serves('mds') && !isJoined ? fileCommands(sepiola) : []),
+    ...indented(serves('rgw') ? s3Commands(cluster, down) : []),
     ...indented(isJoined ? machineCommands(sepiola) : clusterCommands(cluster, sepiola)),
     '',
     ...(isJoined ? [] : invitationLines(invitation)),
+    ...(cluster.hasDashboard ? [`Open ${cluster.dashboard.url} and sign in with the password above.`, ''] : []),
   ]
   io.out(lines.join('\n'))
+}
+
+/** Returns the beginning of a command for a folder. Another terminal may lack this one's SEPIOLA_DIR, so that does not replace --dir. */
+function commandFor(folder: string): string {
+  const program = isInImage(process.env) ? 'sepiola' : invocation()
+  const isDefault = !process.env['SEPIOLA_DIR'] && folder === join(typedIn(), 'sepiola-data')
+  return isDefault ? program : `${program} --dir ${commandWord(folder)}`
+}
+
+/** The last lines of a server's report. They contain no secret, because a server's output often goes to a log. */
+export function serverHints(cluster: Cluster, folder: string): string[] {
+  const sepiola = commandFor(folder)
+  return [
+    ...(cluster.hasDashboard ? [`Open ${cluster.dashboard.url} and sign in as the root user.`] : []),
+    `Try, in ${isInImage(process.env) ? 'this container' : 'another terminal'}:`,
+    ...indented([`${sepiola} status`, `${sepiola} bucket list`]),
+    '',
+  ]
 }
 
 const indented = (lines: Lines): string[] => lines.filter(Boolean).map((line) => `  ${line}`)
@@ -102,11 +123,17 @@ function clusterEndpoints(cluster: Cluster): Lines {
   ]
 }
 
-function s3Endpoints({ s3, layout }: Cluster): Lines {
+function runningEndpoints({ endpoint }: Cluster['s3'], { rgws }: Cluster['layout'], down: Daemons): string[] {
+  const running = rgws.filter(({ id }) => !down.some(({ name }) => name === `rgw.${id}`))
+  // The gateways of a machine differ only in their ports.
+  return running.map(({ port }) => endpoint.replace(/:\d+$/, `:${port}`))
+}
+
+function s3Endpoints({ s3, layout }: Cluster, down: Daemons): Lines {
   const { users = [], buckets = [], anonymous } = layout.s3
   const scope = anonymous === true ? '' : ` to the objects in ${anonymous}`
   return [
-    `S3          ${s3.endpoint}${anonymous ? ` (unsigned requests have full access${scope})` : ''}`,
+    `S3          ${runningEndpoints(s3, layout, down).join(' ')}${anonymous ? ` (unsigned requests have full access${scope})` : ''}`,
     s3.caFile && `S3 CA       ${s3.caFile}`,
     `access key  ${s3.accessKeyId}`,
     `secret key  ${s3.secretAccessKey}`,
@@ -115,32 +142,27 @@ function s3Endpoints({ s3, layout }: Cluster): Lines {
   ]
 }
 
-function s3Commands({ s3, layout }: Cluster): Lines {
+function s3Commands({ s3, layout }: Cluster, down: Daemons): Lines {
+  const [endpoint] = runningEndpoints(s3, layout, down)
   const { buckets = [] } = layout.s3
   const [bucket = 'hello'] = buckets
   const variables = { AWS_ACCESS_KEY_ID: s3.accessKeyId, AWS_SECRET_ACCESS_KEY: s3.secretAccessKey, AWS_DEFAULT_REGION: s3.region }
   return [
     ...setVariables(s3.caFile ? { ...variables, AWS_CA_BUNDLE: s3.caFile } : variables),
-    buckets.length === 0 && `aws --endpoint-url ${s3.endpoint} s3 mb s3://${bucket}`,
-    `aws --endpoint-url ${s3.endpoint} s3 cp package.json s3://${bucket}/`,
-    `aws --endpoint-url ${s3.endpoint} s3 ls s3://${bucket}`,
+    buckets.length === 0 && `aws --endpoint-url ${endpoint} s3 mb s3://${bucket}`,
+    `echo hello | aws --endpoint-url ${endpoint} s3 cp - s3://${bucket}/hello.txt`,
+    `aws --endpoint-url ${endpoint} s3 ls s3://${bucket}`,
   ]
 }
 
-const fileCommands = (sepiola: string): Lines => [
-  `echo hello | ${sepiola} fs put - /hello.txt`,
-  `${sepiola} fs cat /hello.txt`,
-  `${sepiola} fs serve --sftp`,
-]
-
 const machineCommands = (sepiola: string): Lines => [`${sepiola} status`, `${sepiola} machine ls`, `${sepiola} down`]
 
+/** Each command ends by itself, so that the lines can be pasted together. */
 function clusterCommands(cluster: Cluster, sepiola: string): Lines {
   const conf = cephFilesOf(cluster)?.conf
   // Suggest a failure only if another OSD remains to serve the data.
   const victim = daemonsOf(cluster.layout).filter(({ kind }) => kind === 'osd')[1]?.name
   return [
-    `${sepiola} osd pool create rbd 8 && ${sepiola} rbd create disk --size 1G && ${sepiola} rbd serve rbd/disk`,
     `${sepiola} status`,
     conf && (cephTakesPath(conf) ? `ceph -c ${commandWord(conf)} -s` : `(cd ${commandWord(cluster.dir)} && ceph -c ceph.conf -s)`),
     `${sepiola} osd tree`,

@@ -18,7 +18,7 @@ import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
 import { assertNotRootToStart } from '../common/owner.ts'
 import { inspectMachines } from '../lifecycle/machines.ts'
-import { invitationLines } from '../lifecycle/ready.ts'
+import { invitationLines, serverHints } from '../lifecycle/ready.ts'
 import { asUsage, checkUsage } from '../settings/check.ts'
 import { SERVER_SYNTAX, type ServerArguments } from './arguments.ts'
 import { isOutage, type Printer, RequestOutput } from './request-output.ts'
@@ -128,7 +128,13 @@ export async function serveFolder(
   else if (!quiet) {
     const summary = summaryOf(cluster, settings, !anonymous)
     const lines = Object.entries(summary).flatMap(([label, value]) => (value === undefined ? [] : `${label}: ${value}`))
-    const text = ['Sepiola Object Storage Server', ...lines, '', ...invitationLines(invitation)].join('\n')
+    const text = [
+      'Sepiola Object Storage Server',
+      ...lines,
+      '',
+      ...invitationLines(invitation),
+      ...serverHints(cluster, settings.folder),
+    ].join('\n')
     io.out(json ? `${JSON.stringify({ ...summary, join: invitation })}\n` : text)
   }
   const ended = new AbortController()
