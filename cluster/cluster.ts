@@ -20,7 +20,7 @@ import {
   silentLogger,
 } from '../src/base/mod.ts'
 import { type CephAccess, cephAccess, writeCephFiles } from '../src/datadir/ceph-files.ts'
-import { abandonCreation, removeTemporaryCluster } from '../src/datadir/creation.ts'
+import { abandonCreation, discardIfOutOfSpace, removeTemporaryCluster } from '../src/datadir/creation.ts'
 import { type DaemonState, isAlive } from '../src/datadir/daemon-state.ts'
 import { type DirectoryLock, lockDirectory } from '../src/datadir/directory-lock.ts'
 import { type ClusterLayout, daemonsOf, followLayout, hasCluster, parseDaemonId } from '../src/datadir/layout.ts'
@@ -65,11 +65,12 @@ import type { SeedsOptions, SimulatedRun, Simulation, SimulationOptions } from '
 import { SnapshotManager } from './snapshots/snapshot-manager.ts'
 import { makeFromState, type Origin } from './snapshots/start-from.ts'
 import { checkDirectory, protectDirectory } from './startup/directory.ts'
+import { assertEnoughOpenFiles } from './startup/open-files.ts'
 import { startCluster } from './startup/startup.ts'
 import { allActive, type ClusterStatus, withFaults } from './startup/status.ts'
 import type { StartingCluster, StartupResult } from './startup/types.ts'
 import { upgradeClusterImages } from './startup/upgrade-images.ts'
-import { emitWarning, warnAboutStartup } from './startup/warnings.ts'
+import { emitWarning, healthAtStart, warnAboutStartup } from './startup/warnings.ts'
 import type { ClusterState } from './state-file/cluster-state.ts'
 import { type HealthOptions, type WaitOptions, waitForClean, waitForHealth } from './waiting.ts'
 
@@ -224,6 +225,7 @@ export class Cluster implements AsyncDisposable {
       options = await checkSetupFile(dir, options)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
+      assertEnoughOpenFiles(prepared.layout, options.mode !== 'processes')
       for (const warning of secretWarnings(prepared.layout, options)) (options.onWarning ?? emitWarning)(warning)
       cluster = new Cluster(dir, prepared, options, profile)
       if (origin?.osds && isInlineRunner(cluster.#runner)) cluster.#runner.startFrom(origin.osds)
@@ -243,7 +245,7 @@ export class Cluster implements AsyncDisposable {
       if (result.status) await cluster.#snapshots.started(origin?.source, result.status.health.status === 'HEALTH_OK')
       cluster.#keepAlive.touch()
       cluster.startedInMs = performance.now() - startedAt
-      cluster.startedHealth = result.status?.health.status ?? 'NO_QUORUM'
+      cluster.startedHealth = healthAtStart(result)
       warnAboutStartup(starting, result, options.onWarning ?? emitWarning)
       keepCompiledCode()
       return cluster
@@ -253,6 +255,7 @@ export class Cluster implements AsyncDisposable {
       if (options.dir === undefined) removeTemporaryCluster(dir)
       else if (origin) abandonCreation(dir)
       else if (prepared && !ran) rollBackStart(dir, prepared)
+      if (lock && options.dir !== undefined) discardIfOutOfSpace(dir, error)
       const faults = cluster ? faultAdvice(dir, cluster.#runner) : []
       if (faults.length === 0 || !(error instanceof SepiolaError)) throw error
       throw new SepiolaError(error.code, [error.message, ...faults].join('\n'), { cause: error })

@@ -10,6 +10,17 @@ export function emitWarning(text: string): void {
   process.emitWarning(first, { type: 'SepiolaWarning', detail: rest.join('\n') })
 }
 
+/** Whether the status counts a missing OSD as up. The monitors learn of a failure only after a while. */
+function isOutdated({ status, missing }: StartupResult): boolean {
+  const lost = missing.filter(({ name }) => name.startsWith('osd.')).length
+  return status !== undefined && status.osdmap.num_osds - status.osdmap.num_up_osds < lost
+}
+
+export function healthAtStart(result: StartupResult): string {
+  const health = result.status?.health.status ?? 'NO_QUORUM'
+  return health === 'HEALTH_OK' && isOutdated(result) ? 'HEALTH_WARN' : health
+}
+
 /** Passes each warning to `warn`. Missing daemons are also written to the cluster log if there is a quorum. */
 export function warnAboutStartup(
   cluster: AdviceContext & { log(text: string): Promise<void> },
@@ -24,5 +35,6 @@ export function warnAboutStartup(
   }
   const without = missing.length > 0 ? ` without ${namesOf(missing)}` : ''
   if (!status) warn(`${waiting}; this machine's daemons are running and will serve requests as soon as there is a quorum`)
+  else if (isOutdated({ status, missing })) warn(`the cluster is up${without}, but its status does not show this yet`)
   else if (without || status.health.status !== 'HEALTH_OK') warn(`the cluster is up${without}: ${describe(status)}`)
 }

@@ -3,8 +3,8 @@
 
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { causedBy } from '../base/causes.ts'
-import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
+import { causedBy, findCause } from '../base/causes.ts'
+import { isExpected, isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import { commandWord, entriesOf, mayBeLockFile, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
 import { hasUserSettings } from './ceph-files.ts'
 import { directoryContents, MARK } from './contents.ts'
@@ -20,7 +20,7 @@ import {
   removeDaemonFolder,
   whyNoFolder,
 } from './folder-ownership.ts'
-import { isLock, paths } from './layout.ts'
+import { hasCluster, isLock, paths } from './layout.ts'
 import { discardRestore, stagingFoldersIn } from './restore-staging.ts'
 
 const isLockFile = (path: string): boolean => isLock(basename(path)) && mayBeLockFile(path)
@@ -87,6 +87,17 @@ export function clearDirectory(dir: string, kept: readonly string[] = []): void 
   removeClusterFiles(dir, kept)
   removeFile(join(dir, MARK))
   removeFile(paths.provisioning(dir))
+}
+
+/** Removes the remains of a creation that has failed for lack of space. They would keep the last space, and their logs explain nothing more. */
+export function discardIfOutOfSpace(dir: string, failure: unknown): void {
+  const exit = findCause(failure, 'exit-code')?.code
+  if (!isExpected(failure, 'ENOSPC', 'EDQUOT') && exit !== 'ENOSPC' && exit !== 'EDQUOT') return
+  try {
+    if (isUnfinished(dir) && !hasCluster(dir)) clearDirectory(dir)
+  } catch (error) {
+    logUnless(error, processLog, `cannot clear ${dir}`)
+  }
 }
 
 /** Removes the directory of a temporary cluster. Foreign files are kept, along with the folders that contain them. */
