@@ -54,8 +54,8 @@ export function nearbyAdvice(dir: string): string | undefined {
 }
 
 export function noCluster(dir: string, options?: ErrorOptions): SepiolaError {
-  const create = `create a server with 'sepiola server ${isOfServer(dir) ? commandWord(folderOf(dir)) : './data'}'`
-  const createCluster = `'sepiola up${isOfServer(dir) ? '' : ` --dir ${commandWord(dir)}`}'`
-  const otherwise = `the folder of a server or cluster with --dir, or ${create} or a cluster with ${createCluster}`
+  const [server, cluster] = isOfServer(dir) ? [folderOf(dir), './sepiola-data'] : ['./data', dir]
+  const create = `create a server with 'sepiola server ${commandWord(server)}' or a cluster with 'sepiola up --dir ${commandWord(cluster)}'`
+  const otherwise = `the folder of a server or cluster with --dir, or ${create}`
   return new SepiolaError('ENOENT', `no cluster in ${dir}: pass ${nearbyAdvice(dir) ?? otherwise}`, options)
 }

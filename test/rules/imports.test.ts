@@ -157,7 +157,7 @@ describe('modules', () => {
       if (i.from.startsWith('src/cephfs/node/vfs')) return !i.dynamic && !i.typeOnly
       return !(
         isShell(i.from) &&
-        ['descriptors', 'certificate-renewal', 'socket-transfer', 'timers', 'http/proxies', 'http/routes'].some(
+        ['descriptors', 'certificate-renewal', 'socket-transfer', 'timers', 'ports', 'trust', 'http/proxies', 'http/routes'].some(
           (name) => to === `src/env/node/${name}.ts`,
         )
       )
