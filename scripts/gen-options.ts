@@ -90,7 +90,7 @@ writePage('docs/reference/options.md', 'scripts/gen-options.ts from the table of
   '| A running cluster | `sepiola config set osd osd_max_backfills 2` (the target is `global`, a daemon type, or a daemon such as `osd.0`) |',
   '| One daemon, until it exits | `sepiola tell osd.0 config set osd_max_backfills 2` |',
   '',
-  'Later rows override earlier rows: `config set` overrides `--option`, for example. If you remove the override, the earlier value applies again. `sepiola config show osd.0` prints the values that a daemon uses. The log level is not an option: set the environment variable [SEPIOLA_LOG_LEVEL](../operations/troubleshooting.md#enable-debug-messages).',
+  'Later rows override earlier rows: `config set` overrides `--option`, for example. If you remove the override, the earlier value applies again. `sepiola config show osd.0` prints the values that a daemon uses. The log level is not an option: set the environment variable [SEPIOLA_LOG_LEVEL](diagnostics.md#enable-debug-messages).',
   '',
   "Each of these ways also takes [Ceph's names and units](#cephs-options), such as `config set mon mon_osd_down_out_interval 30`.",
   '',

@@ -41,7 +41,7 @@ test('the table of health codes lists exactly the declared codes, and a daemon r
     .map((file) => readFileSync(file, 'utf8'))
     .join('\n')
   expect(HEALTH_CODES.filter((code) => !new RegExp(`['\`]${code}[':]`).test(sources))).toEqual([])
-  const rows = readPage('docs/operations/health.md')
+  const rows = readPage('docs/reference/health-codes.md')
     .split('\n')
     .filter((line) => /^\| `[A-Z]+_/.test(line))
   const listed = rows.flatMap((line) => [...(line.split('|')[1] as string).matchAll(/`([A-Z_]+)`/g)].map(([, code]) => code as string))

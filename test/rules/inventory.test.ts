@@ -110,7 +110,7 @@ test('the manual lists every kind that is left out, with its advice', () => {
   const rows = Object.values(INVENTORY)
     .filter(({ backup, migration }) => backup === 'left out' || migration === 'left out')
     .map(({ what, backup, migration, advice }) => `| ${sentence(what)} | ${word(backup)} | ${word(migration)} | ${sentence(advice)} |`)
-  const page = read('docs/operations/backup.md')
+  const page = read('docs/reference/backups.md')
   const section = page.slice(page.indexOf('## What is not copied')).split('\n## ')[0] as string
   expect(section.split('\n').filter((line) => line.includes('| Named |'))).toEqual(rows)
   expect(rows.filter((row) => row.endsWith('|  |'))).toEqual([])

@@ -9,7 +9,7 @@ export async function checkHealth(monitors: Monitors): Promise<Finding[]> {
     (severity === 'HEALTH_WARN' ? warning : error)(
       code,
       `${code}${muted ? ' (muted)' : ''}: ${summary.message.replace(/\.$/, '')}.`,
-      `Run 'sepiola health detail', and look up ${code} in the manual's page operations/health.md.`,
+      `Run 'sepiola health detail', and look up ${code} in the manual's page reference/health-codes.md.`,
       { count: Number(summary.count), is_muted: muted === true },
     ),
   )
