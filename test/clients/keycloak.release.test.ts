@@ -42,7 +42,7 @@ const setup = {
 /** Returns the recipe's commands and its variables, with this test's addresses. */
 function recipe(): { commands: string; variables: Record<string, string> } {
   const page = readFileSync(join(root, 'docs/operations/identity-providers.md'), 'utf8')
-  const local = page.replaceAll('https://console.example.com', consoleUrl).replaceAll('https://login.example.com', login)
+  const local = page.replaceAll('https://dashboard.example.com', consoleUrl).replaceAll('https://login.example.com', login)
   const [commands = '', exports = ''] = (local.split('\n## Keycloak\n')[1] ?? '')
     .split('```sh\n')
     .slice(1)

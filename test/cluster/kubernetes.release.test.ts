@@ -66,7 +66,7 @@ describe.skipIf(whyNot).concurrent('Kubernetes', () => {
     await space.helm('install', values)
     const password = await space.rootPassword()
     await put('gallery:gallery-secret', 'https://s3.example.test/photos/cat', 'meow')
-    expect(await signIn('console.example.test', 'admin', password)).toMatchObject({ cluster: { isServer: true } })
+    expect(await signIn('dashboard.example.test', 'admin', password)).toMatchObject({ cluster: { isServer: true } })
 
     const report = await space.underLoad({ maxAttempts: 40 }, async () => {
       await space.restart('sepiola-0')

@@ -23,7 +23,7 @@ export interface Site {
 }
 export const urlsOf = ({ port, hasPrefixes }: Site) => ({
   MINIO_SERVER_URL: hasPrefixes ? `https://localhost:${port}/s3` : `https://s3.localhost:${port}`,
-  MINIO_BROWSER_REDIRECT_URL: hasPrefixes ? `https://localhost:${port}/console/` : `https://console.localhost:${port}/`,
+  MINIO_BROWSER_REDIRECT_URL: hasPrefixes ? `https://localhost:${port}/dashboard/` : `https://dashboard.localhost:${port}/`,
 })
 
 /** The address of the clients, which differs from the proxy's. */
@@ -45,8 +45,11 @@ export async function askProxy(url: string, options: RequestOptions = {}, sent?:
   return { status: response.statusCode, headers: response.headers, body, text: body.toString() }
 }
 
+/** Returns the configurations for two host names, followed by those for path prefixes. */
 const blocksOf = (language: string): string[] =>
-  readFileSync(join(root, 'docs/operations/proxy.md'), 'utf8')
+  ['docs/operations/proxy.md', 'docs/reference/proxies.md']
+    .map((page) => readFileSync(join(root, page), 'utf8'))
+    .join('')
     .split(`\`\`\`${language}\n`)
     .slice(1)
     .map((rest) => rest.slice(0, rest.indexOf('```')))

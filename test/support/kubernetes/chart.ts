@@ -1,4 +1,4 @@
-// The Helm chart, and the samples of its page in the manual.
+// The Helm chart, and the samples of its pages in the manual.
 import { readPage } from '../pages.ts'
 
 /** Relative to the repository. */
@@ -6,8 +6,8 @@ export const CHART = 'deploy/helm/sepiola'
 
 /** Returns the code block that contains the text. */
 export function sampleWith(text: string): string {
-  const parts = readPage('docs/operations/kubernetes.md').split('```')
+  const parts = ['docs/operations/kubernetes.md', 'docs/reference/helm-chart.md'].map(readPage).join('').split('```')
   const block = parts.find((part, n) => n % 2 === 1 && part.includes(text))
-  if (!block) throw new Error(`the page on Kubernetes has no sample with '${text}'`)
+  if (!block) throw new Error(`the pages on Kubernetes have no sample with '${text}'`)
   return block.slice(block.indexOf('\n') + 1)
 }

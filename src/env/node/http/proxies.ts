@@ -1,4 +1,4 @@
-// The rule that selects a proxy for an outgoing HTTP request, from HTTPS_PROXY, HTTP_PROXY and NO_PROXY. docs/operations/proxy.md states it.
+// The rule that selects a proxy for an outgoing HTTP request, from HTTPS_PROXY, HTTP_PROXY and NO_PROXY. docs/reference/proxies.md states it.
 import * as net from 'node:net'
 import { SepiolaError } from '../../../base/mod.ts'
 
