@@ -7,7 +7,7 @@ import { delimiter, dirname, join, resolve } from 'node:path'
 import { runtimeWords, thisRuntime } from './runtime.ts'
 import { commandWord } from './shell.ts'
 
-export interface Launch {
+interface Launch {
   readonly script: string
   readonly executable: string
   readonly cwd: string
