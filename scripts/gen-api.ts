@@ -1,12 +1,12 @@
 // Generates the API reference in docs/reference/api from the declarations of the last build. With --check, fails if it is stale.
-import { join } from 'node:path'
-import { createProgram, entriesOf, resolveAlias, ts } from '../test/api/compiler.ts'
+import { createProgram, resolveAlias, ts } from '../test/api/compiler.ts'
+import { declarationOf, entryPoints } from './build/manifest.ts'
 import { fenced, writePage } from './generated-pages.ts'
 
 interface Page {
   readonly name: string
   readonly summary: string
-  /** The package's entries, as `entriesOf` names them. */
+  /** The package's entries, with `_` in place of `-`. */
   readonly entries: readonly string[]
   /** The exports that most users need. They are listed first. */
   readonly first?: readonly string[]
@@ -37,8 +37,8 @@ const pages: readonly Page[] = [
   { name: 'rgw', summary: 'Run and administer an S3 gateway', entries: ['rgw'], first: ['startRgw', 'RgwOptions', 'Rgw', 'UserStore'] },
 ]
 
-const root = join(import.meta.dirname, '..')
-const entries = entriesOf(root)
+// The rolled-up declarations rename types whose names collide.
+const entries = Object.entries(entryPoints).map(([name, source]) => ({ name: name.replace('-', '_'), declarations: declarationOf(source) }))
 const program = createProgram(entries.map(({ declarations }) => declarations))
 const checker = program.getTypeChecker()
 
@@ -83,7 +83,7 @@ function supportingTypes(symbol: ts.Symbol): ts.Symbol[] {
     (type) =>
       type.flags & (ts.SymbolFlags.Interface | ts.SymbolFlags.TypeAlias) &&
       !exported.has(type) &&
-      statementsOf(type).every((node) => /\/dist\/types\/(?!proto\/)/.test(node.getSourceFile().fileName)),
+      statementsOf(type).every((node) => /\/dist\/declarations\/(?!proto\/)/.test(node.getSourceFile().fileName)),
   )
 }
 

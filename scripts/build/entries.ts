@@ -14,7 +14,8 @@ const [major, minor] = manifest.engines.node.replace('>=', '').split('.')
 const versionCheck = (refuse = 'throw new Error(message)'): string => `if (!process.versions.bun && !process.versions.deno) {
   const [major, minor] = process.versions.node.split('.').map(Number)
   if (major < ${major} || (major === ${major} && minor < ${minor})) {
-    const message = \`Sepiola needs Node ${major}.${minor} or later, but this is Node \${process.versions.node}.\`
+    const message = \`Sepiola needs Node ${major}.${minor} or later, but this is Node \${process.versions.node}. \` +
+      "Install a newer Node. In a project, 'npm install --save-dev node@24' does that for npx and npm's scripts."
     ${refuse}
   }
 }`
@@ -65,9 +66,9 @@ module.exports = getBuiltinModule('node:module').createRequire(__filename)(entry
 `
 
 /** With `module: node16`, TypeScript reports an error for an ES module's types in CommonJS, but still uses the types. */
-const declarations = (source: string, hasDefault: boolean): string =>
+const declarations = (name: string, hasDefault: boolean): string =>
   ['*', ...(hasDefault ? ['{ default }'] : [])]
-    .map((names) => `// @ts-ignore Node requires ES modules\nexport ${names} from './types/${source.replace(/\.ts$/, '.js')}'\n`)
+    .map((names) => `// @ts-ignore Node requires ES modules\nexport ${names} from './types/${name}.js'\n`)
     .join('')
 
 export function writeEntries(chunks: readonly OutputChunk[]): void {
@@ -77,6 +78,6 @@ export function writeEntries(chunks: readonly OutputChunk[]): void {
     const chunk = chunks.find(({ fileName }) => fileName === `${name}.js`) as OutputChunk
     writeFileSync(join(dist, `${name}.js`), importedFile(chunk, source.startsWith('src/entry/')))
     writeFileSync(join(dist, `${name}.cjs`), requiredFile(name))
-    writeFileSync(join(dist, `${name}.d.cts`), declarations(source, chunk.exports.includes('default')))
+    writeFileSync(join(dist, `${name}.d.cts`), declarations(name, chunk.exports.includes('default')))
   }
 }

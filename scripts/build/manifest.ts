@@ -38,11 +38,16 @@ export const entryPoints: Readonly<Record<string, string>> = {
   testcontainers: 'src/entry/testcontainers.ts',
 }
 
+/** The declarations of each source file, before they are rolled up. The API reference is made from them, and the package omits them. */
+export const declarations = join(dist, 'declarations')
+export const declarationOf = (source: string): string => join(declarations, source.replace(/\.ts$/, '.d.ts'))
+
 export const programEntries = { program: 'src/entry/program.ts', 'daemon-thread': 'src/entry/daemon-thread.ts' } as const
 
 /** The entries that share no chunks with the exports and the program. */
 export const separateEntries = {
   loader: 'src/env/node/chunks/loader.ts',
+  installedUrl: 'src/env/node/chunks/installed-url.ts',
   importer: 'src/env/node/import-module.ts',
   mc: 'src/entry/mc.ts',
   page: 'dashboard/page/main.tsx',

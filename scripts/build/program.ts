@@ -13,6 +13,15 @@ const importModule: Plugin = {
   resolveId: { filter: { id: /\/import-module\.ts$/ }, handler: () => ({ id: '../import-module.js', external: true }) },
 }
 
+/** Lets the chunks work inside a user's bundle, in every output format. */
+const relocatable: Plugin = {
+  name: 'relocatable',
+  renderChunk: {
+    filter: { code: 'import.meta.url' },
+    handler: (code) => `import { installedUrl } from './installed-url.js'\n${code.replaceAll('import.meta.url', 'installedUrl')}`,
+  },
+}
+
 const chunks: InputOptions = {
   input: { ...entryPoints, ...programEntries },
   plugins: [builtins, dependencies, importModule, completionTable],
@@ -21,15 +30,18 @@ const chunks: InputOptions = {
 }
 
 export async function buildProgram(): Promise<OutputChunk[]> {
-  const { loader, importer } = separateEntries
+  const { loader, importer, installedUrl } = separateEntries
   const [modules, ...others] = await Promise.all([
     bundle(
-      { ...chunks, plugins: [chunks.plugins, embeddedXxhash] },
-      { dir: join(dist, 'chunks'), sourcemap: true, minifyInternalExports: false },
+      { ...chunks, plugins: [chunks.plugins, embeddedXxhash, relocatable] },
+      { dir: join(dist, 'chunks'), minifyInternalExports: false },
     ),
+    bundle({ input: installedUrl, plugins: [builtins] }, { dir: join(dist, 'chunks') }),
     bundle(chunks, {
       dir: join(dist, 'scripts'),
+      // These maps hold the package's only copy of the sources.
       sourcemap: true,
+      sourcemapExcludeSources: false,
       format: 'cjs',
       entryFileNames: '[name].cjs',
       chunkFileNames: '[name]-[hash].cjs',
@@ -37,7 +49,7 @@ export async function buildProgram(): Promise<OutputChunk[]> {
       exports: 'named',
       dynamicImportInCjs: false,
     }),
-    bundle({ input: [loader, importer], plugins: [builtins] }, { dir: dist, sourcemap: true }),
+    bundle({ input: [loader, importer], plugins: [builtins] }, { dir: dist, sourcemap: true, sourcemapExcludeSources: false }),
     // As a dependency, ssh2 would compile its optional native parts at every installation. It works without them.
     bundle(
       { input: 'ssh2', external: ['cpu-features', /\.node$/], treeshake: true },

@@ -1,21 +1,39 @@
-// Writes the type declarations to dist/types, with the TypeScript compiler.
+// Writes the type declarations to dist/types: one file for each export, and chunks for the types that several exports share.
+// The TypeScript compiler declares every source file, and Rolldown keeps only the declarations that the exports reach.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { dist, entryPoints, root } from './manifest.ts'
+import { dts } from 'rolldown-plugin-dts'
+import { bundle } from './bundle.ts'
+import { declarationOf, declarations, dist, entryPoints, root } from './manifest.ts'
 
 /** The compiler does not copy declaration files. */
 const GENERATED = 'proto/generated/sepiola.d.ts'
 
-export async function buildTypes(): Promise<void> {
-  const tsc = spawn(process.execPath, ['node_modules/typescript/bin/tsc', '-p', 'tsconfig.build.json'], { cwd: root, stdio: 'inherit' })
-  const [code, signal] = await once(tsc, 'exit')
+async function declareEachFile(): Promise<void> {
+  const args = ['node_modules/typescript/bin/tsc', '-p', 'tsconfig.build.json', '--outDir', declarations]
+  const [code, signal] = await once(spawn(process.execPath, args, { cwd: root, stdio: 'inherit' }), 'exit')
   if (code !== 0) throw new Error(`the TypeScript compiler exited with ${code ?? signal}`)
-  cpSync(join(root, GENERATED), join(dist, 'types', GENERATED))
-  for (const source of Object.values(entryPoints)) {
-    const file = join(dist, 'types', source.replace('.ts', '.d.ts'))
-    // The declarations use Node's types, so they must be loaded even if the user's configuration does not list them.
-    writeFileSync(file, `/// <reference types="node" />\n${readFileSync(file, 'utf8')}`)
-  }
+  cpSync(join(root, GENERATED), join(declarations, GENERATED))
+}
+
+export async function buildTypes(): Promise<void> {
+  await declareEachFile()
+  const entries = Object.entries(entryPoints).map(([name, source]) => [name, declarationOf(source)])
+  await bundle(
+    {
+      input: Object.fromEntries(entries),
+      plugins: [dts({ dtsOnly: true, generator: 'oxc', tsconfig: false })],
+      external: /^[@a-z][^:]*$|^node:/,
+    },
+    {
+      dir: join(dist, 'types'),
+      comments: true,
+      keepNames: false,
+      minifyInternalExports: false,
+      // The declarations use Node's types, so they must be loaded even if the user's configuration does not list them.
+      postBanner: '/// <reference types="node" />',
+    },
+  )
 }

@@ -14,9 +14,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { delimiter, dirname, join } from 'node:path'
+import { delimiter, dirname, join, relative } from 'node:path'
 import { build } from 'esbuild'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build/manifest.ts'
 import { exited, root, run, spawn } from '../support/program.ts'
 
@@ -50,17 +50,24 @@ beforeAll(async () => {
 }, 960_000)
 afterAll(() => rmSync(dir, { recursive: true, force: true }))
 
+const installedPackages = (): Record<string, { hasInstallScript?: boolean }> => readJson(join(app, 'package-lock.json')).packages
+
+test('each dependency is installed in one version, except for protobufjs', () => {
+  // grpc-js needs version 7, which the server must not use, because it decodes a message that ends within a string.
+  const second = 'node_modules/@grpc/proto-loader/node_modules/protobufjs'
+  expect(Object.keys(installedPackages()).filter((path) => path.includes('/node_modules/') && path !== second)).toEqual([])
+})
+
 test('no install script compiles', () => {
-  const { packages } = JSON.parse(readFileSync(join(app, 'package-lock.json'), 'utf8')) as {
-    packages: Record<string, { hasInstallScript?: boolean }>
-  }
+  const packages = installedPackages()
   // The first finds its prebuilt binary, the second compares version numbers.
   const harmless = ['node_modules/classic-level', 'node_modules/@grpc/proto-loader/node_modules/protobufjs']
   expect(Object.keys(packages).filter((name) => packages[name]?.hasInstallScript && !harmless.includes(name))).toEqual([])
 })
 
 test('every library in the source maps is declared, with its version and the text of its licence', () => {
-  const sources: string[] = globSync(installed('dist/**/*.map')).flatMap((map) => readJson(map).sources)
+  // The maps of the browser's code and of ssh2 are built, but not packed.
+  const sources: string[] = globSync(join(root, 'dist/**/*.map')).flatMap((map) => readJson(map).sources)
   const folders = sources.flatMap((source) => /node_modules\/(?:.*\/node_modules\/)?(?:@[^/]+\/)?[^/]+/.exec(source) ?? [])
   const nameOf = ({ name, version }: Record<string, string>): string => `${name} ${version}`
   // The WebAssembly of xxhash-wasm is embedded in the chunks for bundlers.
@@ -71,12 +78,19 @@ test('every library in the source maps is declared, with its version and the tex
   expect(notices.filter((notice) => notice.length > 500).map((notice) => notice.split(' (')[0])).toEqual(declared)
 })
 
-test('the chunks contain no library but mime, and the package has all their other sources', () => {
-  const maps = globSync(installed('dist/{chunks,scripts}/*.map'))
-  const sources = maps.flatMap((map) => readJson(map).sources.map((source: string) => join(dirname(map), source)))
-  expect(sources).toContain(installed('src/entry/program.ts'))
-  const own = sources.filter((source) => !source.startsWith(installed('node_modules/mime/')))
-  expect(own.filter((source) => source.startsWith(installed('node_modules')) || !existsSync(source))).toEqual([])
+/** Returns the sources that the maps of the program hold, with their paths in the checkout. */
+const packedSources = (): [path: string, text: string][] =>
+  globSync(installed('dist/scripts/*.map')).flatMap((map) => {
+    const { sources, sourcesContent } = readJson(map)
+    return sources.map((source: string, i: number) => [relative(installed(), join(dirname(map), source)), sourcesContent[i]])
+  })
+
+test('the chunks contain no library but mime, and the package has each of their sources exactly once', () => {
+  const paths = packedSources().map(([path]) => path)
+  expect(paths).toContain('src/entry/program.ts')
+  expect(paths.filter((path) => path.startsWith('node_modules/') && !path.startsWith('node_modules/mime/'))).toEqual([])
+  expect(packedSources().flatMap(([path, text]) => (text ? [] : [path]))).toEqual([])
+  expect(paths.filter((path, i) => paths.indexOf(path) !== i || existsSync(installed(path)))).toEqual([])
 })
 
 test('every relative link in the README and the manual leads to a file of the package', () => {
@@ -89,10 +103,12 @@ test('every relative link in the README and the manual leads to a file of the pa
 })
 
 /** Returns the source lines that a stack trace names in the package's TypeScript files. */
-const typeScriptLinesOf = (stack: string): (string | undefined)[] =>
-  [...stack.matchAll(/node_modules\/sepiola\/([\w/-]+\.ts):(\d+)/g)].map(
-    ([, file = '', line]) => readFileSync(installed(file), 'utf8').split('\n')[Number(line) - 1],
+function typeScriptLinesOf(stack: string): (string | undefined)[] {
+  const sources = new Map(packedSources())
+  return [...stack.matchAll(/node_modules\/sepiola\/([\w/-]+\.ts):(\d+)/g)].map(
+    ([, file = '', line]) => sources.get(file)?.split('\n')[Number(line) - 1],
   )
+}
 
 test('with --enable-source-maps, a stack trace leads to the TypeScript line, in a program and in its daemons', async () => {
   writeFileSync(
@@ -165,22 +181,30 @@ test('a program embeds a cluster, and its next run has the code that this one ha
   expect(await embed()).toEqual(first)
 })
 
-async function runBundled(contents: string, folder: string): Promise<string> {
-  const outfile = join(folder, 'bundle.mjs')
-  await build({ stdin: { contents, resolveDir: app }, outfile, bundle: true, platform: 'node', format: 'esm', logLevel: 'silent' })
-  return must(node, [outfile], folder)
-}
+describe.each([
+  ["esbuild's default format", 'bundle.cjs', {}],
+  ['an ES module', 'bundle.mjs', { format: 'esm' }],
+] as const)('a bundle as %s', (_, name, format) => {
+  async function runBundled(contents: string, folder: string): Promise<string> {
+    const outfile = join(folder, name)
+    const stdin = { contents, resolveDir: app }
+    const { warnings } = await build({ stdin, outfile, bundle: true, platform: 'node', logLevel: 'silent', ...format })
+    expect(warnings).toEqual([])
+    return must(node, [outfile], folder)
+  }
 
-test('a bundle of a client works without the files of the package', async () => {
-  expect(await runBundled("import { Rados } from 'sepiola/librados'\nconsole.log(typeof Rados.connect)", dir)).toBe('function\n')
-})
+  test('loads a client without the files of the package', async () => {
+    expect(await runBundled("import { Rados } from 'sepiola/librados'\nconsole.log(typeof Rados.connect)", dir)).toBe('function\n')
+  })
 
-test("a bundle starts a cluster with the package's dependencies", async () => {
-  const program = `import { Cluster } from 'sepiola'
-    const cluster = await Cluster.start({ osds: 1, size: 1 })
-    console.log((await fetch(cluster.s3.endpoint + '/absent')).status)
-    await cluster.stop()`
-  expect(await runBundled(program, app)).toBe('404\n')
+  test.each(['inline', 'processes'])("starts a cluster with the package's dependencies and dashboard, in the mode %s", async (mode) => {
+    const program = `import { Cluster } from 'sepiola'
+      Cluster.start({ mode: '${mode}', store: 'block', osds: 1, size: 1, dashboard: true }).then(async (cluster) => {
+        for (const url of [cluster.s3.endpoint + '/absent', new URL('main.js', cluster.dashboard.url)]) console.log(String((await fetch(url)).status))
+        await cluster.stop()
+      })`
+    expect(await runBundled(program, join(app, 'out'))).toBe('404\n200\n')
+  })
 })
 
 test.each(['scripts/*.cjs', 'chunks/*.js'])('every chunk finds its dependencies: %s', async (pattern) => {
@@ -296,4 +320,12 @@ test('a missing dependency is named, and does not pass for a damaged store', asy
   const { stderr } = await run(node, start, { cwd: app })
   expect(stderr).toContain('install Sepiola again')
   expect(stderr).not.toContain('fsck')
+})
+
+test('a missing native module gets the commands that compile it', async ({ onTestFinished }) => {
+  const binaries = join(app, 'node_modules', 'classic-level', 'prebuilds')
+  renameSync(binaries, `${binaries}.away`)
+  onTestFinished(() => renameSync(`${binaries}.away`, binaries))
+  const { stderr } = await run(node, ['-e', "require('sepiola').Cluster.start({ store: 'block', osds: 1, size: 1 })"], { cwd: app })
+  expect(stderr).toContain('npm rebuild classic-level')
 })

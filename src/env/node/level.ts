@@ -4,7 +4,7 @@
 // package to one version. `level` accepts later versions too, and a package manager may give it one.
 import { createRequire } from 'node:module'
 import type { ClassicLevel } from 'classic-level'
-import { SepiolaError } from '../../base/mod.ts'
+import { isExpected, SepiolaError } from '../../base/mod.ts'
 
 /** The types of `level` lack the methods that only LevelDB has, such as `compactRange`. */
 type LevelClass = typeof ClassicLevel
@@ -20,10 +20,16 @@ async function load(): Promise<LevelClass> {
   return (await import('level')).Level as unknown as LevelClass
 }
 
+/** If the packages are present, their native module is not: classic-level has no binary for some platforms, and npm 12 runs no compiler unasked. */
+const remedyFor = (cause: Error): string =>
+  isExpected(cause, 'MODULE_NOT_FOUND', 'ERR_MODULE_NOT_FOUND')
+    ? 'install Sepiola again'
+    : "if classic-level has no binary for this platform, install Python and a C++ compiler, and run 'npm install-scripts approve classic-level' (npm 12 only) and 'npm rebuild classic-level'"
+
 let loading: Promise<LevelClass> | undefined
 
 /** @throws SepiolaError ENOSYS, so that a broken installation does not pass for a damaged store. */
 export const loadLevel = (): Promise<LevelClass> =>
   (loading ??= load().catch((cause: Error) => {
-    throw new SepiolaError('ENOSYS', `cannot load level (${cause.message.split('\n')[0]}); install Sepiola again`, { cause })
+    throw new SepiolaError('ENOSYS', `cannot load level (${cause.message.split('\n')[0]}); ${remedyFor(cause)}`, { cause })
   }))
