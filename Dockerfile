@@ -8,9 +8,12 @@ FROM node:24-slim AS for-dependabot
 FROM $BASE AS build
 WORKDIR /build
 COPY . .
-RUN npm ci --ignore-scripts && node scripts/build.ts --no-types && npm pack --ignore-scripts --silent \
-  && npm install --global --prefix /opt/sepiola --no-audit --no-fund ./sepiola-*.tgz \
-  && node scripts/build/mc.ts /opt/sepiola/lib/node_modules/sepiola/mc.mjs
+RUN npm ci --ignore-scripts && node scripts/build.ts --no-types && npm pack --ignore-scripts --silent
+# The libraries come from the lock file, so the image has the versions that the tests used. `npm install` of the tarball would take newer versions.
+RUN package=/opt/sepiola/lib/node_modules/sepiola && mkdir -p $package /opt/sepiola/bin \
+  && tar -xzf sepiola-*.tgz -C $package --strip-components 1 --no-same-owner && cp package-lock.json .npmrc $package \
+  && node scripts/build/mc.ts $package/mc.mjs && ln -s $package/dist/sepiola.js /opt/sepiola/bin/sepiola \
+  && cd $package && npm ci --omit=dev --ignore-scripts
 # A first start caches the compiled code, so that a server in a new container starts faster.
 # The cache serves only the user root, and the CPU type that built the image. The status 124 means that the server ran until the timeout.
 RUN timeout 3 /opt/sepiola/bin/sepiola server /tmp/first --address 127.0.0.1:0 --quiet || [ $? = 124 ]
