@@ -28,4 +28,7 @@ runs:
       # The action uses the Node version from its own dependencies, and does not change the job's version.
       run: |
         [ -f "$GITHUB_ACTION_PATH/dist/sepiola.js" ] || (cd "$GITHUB_ACTION_PATH" && npm ci --include=dev)
-        PATH="$(cd "$GITHUB_ACTION_PATH" && pwd)/node_modules/.bin:$PATH" node "$GITHUB_ACTION_PATH/scripts/action.ts"
+        node=$GITHUB_ACTION_PATH/node_modules/node/bin/node
+        # On Windows, the file without an extension holds only a placeholder text.
+        [ ! -f "$node.exe" ] || node=$node.exe
+        "$node" "$GITHUB_ACTION_PATH/scripts/action.ts"

@@ -1,4 +1,4 @@
-# Runs the short and the long run of the tests on each pull request. Only Linux must pass. See CONTRIBUTING.md.
+# Runs the short and the long run of the tests on each pull request. See CONTRIBUTING.md.
 name: Test
 on: pull_request
 permissions:
@@ -36,20 +36,36 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run --shard ${{ matrix.shard }}/3
 
-  other-systems:
+  # The test suite needs Linux. Other systems get the Action and the tour of the main features.
+  action:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, macos-latest, windows-latest]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - uses: ./
+        with: { buckets: trial }
+      - name: Use the Action's cluster, and stop it
+        shell: bash
+        run: |
+          sepiola bucket list | grep trial
+          sepiola down
+
+  tour:
     strategy:
       fail-fast: false
       matrix:
         runner: [macos-latest, windows-latest]
     runs-on: ${{ matrix.runner }}
-    continue-on-error: true
-    timeout-minutes: 60
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
       - run: npm ci
-      - run: npm test
-        # A step that runs out of time fails, whereas the job's limit would cancel the workflow's run.
-        timeout-minutes: 45
+      - run: npm run tool -- platforms

@@ -50,6 +50,15 @@ test("the steps of the manual's workflow pass", async (context) => {
   }
 })
 
+test('the step runs node.exe where the package `node` has installed it, as on Windows', async () => {
+  const action = join(dir, 'on windows')
+  for (const folder of ['dist', 'node_modules/node/bin']) mkdirSync(join(action, folder), { recursive: true })
+  writeFileSync(join(action, 'dist/sepiola.js'), '')
+  writeFileSync(join(action, 'node_modules/node/bin/node'), 'This file intentionally left blank', { mode: 0o755 })
+  writeFileSync(join(action, 'node_modules/node/bin/node.exe'), '#!/bin/sh\necho "$1"\n', { mode: 0o755 })
+  expect(await step({ GITHUB_ACTION_PATH: action })).toEqual({ code: 0, stdout: `${action}/scripts/action.ts\n`, stderr: '' })
+})
+
 test('a wrong option fails the step, with its sentence', async () => {
   expect(await step({ INPUT_ARGS: '--osd 3' })).toMatchObject({
     code: 2,

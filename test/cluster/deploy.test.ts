@@ -72,12 +72,14 @@ describe.each(workflows)('the workflow %s', (name) => {
   })
 })
 
-test('a pull request must pass npm test on Linux, and may fail it on macOS and Windows', () => {
-  const steps = expect.arrayContaining([expect.objectContaining({ run: 'npm test' })])
-  const others = { strategy: { matrix: { runner: ['macos-latest', 'windows-latest'] } }, 'continue-on-error': true, steps }
+test('a pull request must pass npm test on Linux, and the Action and the tour on macOS and Windows', () => {
+  const withStep = (step: object) => ({ steps: expect.arrayContaining([expect.objectContaining(step)]) })
+  const strategy = { matrix: { runner: expect.arrayContaining(['macos-latest', 'windows-latest']) } }
   const workflow = workflowOf('test.yml')
-  expect(workflow).toMatchObject({ on: 'pull_request', jobs: { linux: { steps }, 'other-systems': others } })
-  expect(JSON.stringify(workflow.jobs['linux'])).not.toContain('continue-on-error')
+  expect(workflow).toMatchObject({ on: 'pull_request', jobs: { linux: withStep({ run: 'npm test' }) } })
+  expect(workflow.jobs['action']).toMatchObject({ strategy, ...withStep({ uses: './' }) })
+  expect(workflow.jobs['tour']).toMatchObject({ strategy, ...withStep({ run: 'npm run tool -- platforms' }) })
+  expect(JSON.stringify(workflow)).not.toContain('continue-on-error')
 })
 
 test('Dependabot watches both lock files, the actions and the Dockerfile', () => {
