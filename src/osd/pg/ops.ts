@@ -82,6 +82,8 @@ export class PgOps {
   #wake: TimerHandle | undefined
   /** This PG's share of the in-flight write bytes that `DiskSpace` counts. */
   #orderedBytes = 0
+  /** The large reads that hold bytes of the throttle. A read of shards never ends if its interval ends first. */
+  readonly #largeReads = new Set<{ readonly bytes: number }>()
 
   constructor(pg: OpsHost) {
     this.#pg = pg
@@ -124,10 +126,11 @@ export class PgOps {
     }
     this.#waiting = this.#waiting.filter((op) => this.#all.has(op))
   }
-  /** Cancels the wake-up timer and releases this PG's in-flight write bytes. */
+  /** Cancels the wake-up timer and releases the bytes of this PG's writes and large reads. */
   stop(): void {
     this.#wake?.cancel()
     if (this.#orderedBytes > 0) this.#endOrdered(this.#orderedBytes)
+    for (const read of this.#largeReads) this.#endLarge(read)
   }
 
   accept(op: ClientOp): void {
@@ -275,13 +278,17 @@ export class PgOps {
     context: ObjectContext,
     bytes: number,
   ): Promise<void> {
-    const { answers } = this.#pg.host
-    await answers.enter(op.session, bytes)
+    await this.#pg.host.answers.enter(op.session, bytes)
+    const read = { bytes }
+    this.#largeReads.add(read)
     try {
       if (interval === this.#pg.interval) await this.#readAndAnswer(op, state, interval, oid, context)
     } finally {
-      answers.leave(bytes)
+      this.#endLarge(read)
     }
+  }
+  #endLarge(read: { readonly bytes: number }): void {
+    if (this.#largeReads.delete(read)) this.#pg.host.answers.leave(read.bytes)
   }
   #readAndAnswer(op: ClientOp, state: ObjectState, interval: PgInterval, oid: ObjectKey, context: ObjectContext): MaybePromise<void> {
     return whenReady(runOp(this.#pg, op, interval, oid, context), (outcome) => {

@@ -107,6 +107,11 @@ export function applyPiece(
   interval: PgInterval,
   then: () => void,
 ): void {
+  // The end of an object alone would replace a sound replica.
+  if (!body.first && !body.removed && !pg.temps.has(tempKey(oid))) {
+    pg.host.log.error({ pg: pg.cid, object: oid.name }, 'ignoring a piece of an object whose first piece has not arrived')
+    return
+  }
   const omapBytes = (body.omap ?? []).reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0)
   const take = (): void => takePiece(pg, body, data, oid, interval, then)
   pg.host.disk.whenTakes(data.length + omapBytes, take, () => interval === pg.interval)

@@ -24,6 +24,7 @@ import type { Pg } from '../../pg/pg.ts'
 import { applyReplicatedWrite, decodeWrite } from '../../pg/replicate.ts'
 import { loggedFromPb } from '../../scrub/exchange.ts'
 import { copyFromPb } from '../../scrub/map.ts'
+import { checkRecoveryMessage } from './check-recovery.ts'
 
 export interface PeerHost {
   readonly whoami: number
@@ -37,13 +38,14 @@ export interface PeerHost {
   removeStray(from: number, cid: string, epoch: number): void
 }
 
-/** @throws SepiolaError EINVAL. */
+/** @throws SepiolaError for a malformed message. */
 export function peerMessage(host: PeerHost, fromOsd: number, message: Message): () => void {
   const { type, body, data } = message
   const pgid = 'pg' in body ? pgFromPb(body.pg) : undefined
   const from = memberOf(fromOsd, 'pg' in body ? (body.pg?.fromShard ?? undefined) : undefined)
   if (!pgid) throw new SepiolaError('EINVAL', `a ${type} message has no PG id`)
   const cid = pgIdString(pgid)
+  checkRecoveryMessage(cid, message)
   const withPg = (run: (pg: Pg) => void) => (): void => {
     const pg = host.pgs.get(cid)
     if (pg) run(pg)

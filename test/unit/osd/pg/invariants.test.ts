@@ -1,12 +1,12 @@
 // The OSD's invariants: a violation stops the OSD and names the invariant, and no message from a peer can cause one.
 import { expect, test, vi } from 'vitest'
 import type { MessageName } from '../../../../proto/mod.ts'
-import { type Eversion, ZERO_VERSION } from '../../../../src/base/mod.ts'
+import { type Eversion, SepiolaError, ZERO_VERSION } from '../../../../src/base/mod.ts'
 import type { Session } from '../../../../src/msg/types.ts'
 import type { ClientOp } from '../../../../src/osd/common/client-op.ts'
 import type { PgInterval } from '../../../../src/osd/common/interval.ts'
 import { planPurged } from '../../../../src/osd/common/write-plan.ts'
-import { infoToPb, type LogEntry, LogOp, PgLog } from '../../../../src/osd/core/mod.ts'
+import { infoToPb, type LogEntry, LogOp, OBJECT_INFO_ATTR, PgLog } from '../../../../src/osd/core/mod.ts'
 import { localMessage } from '../../../../src/osd/daemon/peers/local-message.ts'
 import type { Pg } from '../../../../src/osd/pg/pg.ts'
 import { CID, cleanCluster, PG } from '../harness.ts'
@@ -86,6 +86,64 @@ test.each(Object.entries(DISORDERS))('a member refuses log entries %s, and keeps
     expect(() => cluster.osd(member).onMessage(session, localMessage(type, { epoch, pg: PG, ...body }))).toThrow('out of order')
   expect(await cluster.world.run(cluster.client().write('a', 'x'))).toBe(0)
   expect(cluster.fatal).toEqual([])
+})
+
+const LONG_NAME = { ...OID, name: 'x'.repeat(100_000) }
+const WHOLE = { first: true, last: true }
+const MALFORMED: readonly [MessageName, string, object][] = [
+  ['PgPush', 'no object', WHOLE],
+  ['PgPush', 'a name that is too long', { ...WHOLE, oid: LONG_NAME }],
+  ['PgPush', "the PG's own record", { oid: { ...OID, name: '' }, removed: true }],
+  ['PgPush', 'an impossible size', { ...WHOLE, oid: OID, size: 2 ** 52 }],
+  [
+    'PgPush',
+    'an invalid object info',
+    { ...WHOLE, oid: { ...OID, snap: 1 }, attrs: [{ key: OBJECT_INFO_ATTR, value: Uint8Array.of(255) }] },
+  ],
+  ['PgPushReply', 'no object', {}],
+  ['PgPull', 'no object', {}],
+  ['PgScan', 'a cursor that is too long', { after: LONG_NAME, max: 1 }],
+  ['PgScanReply', 'an item without an object', { named: true, items: [{}] }],
+  ['PgBackfillProgress', 'no cursor', {}],
+  ['EcRead', 'no object', {}],
+]
+test.each(MALFORMED)('a member refuses a %s with %s, and keeps running', async (type, _, body) => {
+  const cluster = await cleanCluster()
+  const [primary, member] = cluster.acting() as [number, number]
+  const session = { peer: `osd.${primary}`, caps: 'allow *' } as unknown as Session
+  const message = localMessage(type, { epoch: cluster.mon.map.epoch, pg: PG, ...body })
+  expect(() => cluster.osd(member).onMessage(session, message)).toThrow(SepiolaError)
+  expect(await cluster.world.run(cluster.client().write('a', 'x'))).toBe(0)
+  expect(cluster.fatal).toEqual([])
+})
+
+test('the last piece of an object whose first piece never came changes nothing', async () => {
+  const cluster = await cleanCluster()
+  await cluster.world.run(cluster.client().write('a', 'x'))
+  const [primary, member] = cluster.acting() as [number, number]
+  const session = { peer: `osd.${primary}`, caps: 'allow *' } as unknown as Session
+  const oid = { ...OID, hash: cluster.mon.map.objectHash('a', '') }
+  cluster.osd(member).onMessage(session, localMessage('PgPush', { epoch: cluster.mon.map.epoch, pg: PG, oid, last: true }))
+  await cluster.world.run(1000)
+  expect(cluster.fatal).toEqual([])
+  expect(await cluster.differences()).toEqual([])
+})
+
+test('large erasure-coded reads that a new interval interrupts leave the throttle', async () => {
+  const cluster = await cleanCluster({ code: [2, 1] })
+  const { world, network } = cluster
+  const client = cluster.client()
+  await world.run(client.write('a', 'x'.repeat(1 << 20)))
+  const pg = cluster.primaryOf(PG)!
+  const [entered, left] = [vi.spyOn(pg.host.answers, 'enter'), vi.spyOn(pg.host.answers, 'leave')]
+  vi.spyOn(pg.shards!, 'onReadReply').mockImplementationOnce(() => {})
+  const read = client.read('a')
+  await world.run(() => network.sent.has('EcReadReply'))
+  await world.run(100)
+  cluster.mon.editSnaps(() => ({ minSize: 3 }))
+  expect(await world.run(read)).toHaveLength(1 << 20)
+  expect(entered.mock.calls.length).toBeGreaterThan(1)
+  expect(left).toHaveBeenCalledTimes(entered.mock.calls.length)
 })
 
 test('a stored log that is out of order is invalid input, and fails no assertion', () => {
