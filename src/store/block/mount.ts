@@ -18,6 +18,7 @@ import { findMixture } from './mixture.ts'
 import { encodeCollection, wholePart } from './parts.ts'
 import { type LogContents, type ReadFrame, readLog, replay } from './replay.ts'
 import type { StoreState } from './state.ts'
+import { logRun } from './superblock.ts'
 import { writeCopies } from './superblock-copies.ts'
 import { upgrade } from './upgrade/upgrade.ts'
 
@@ -85,9 +86,9 @@ function lossIn(found: LogContents): string | undefined {
  * Stores a loss of frames or checkpoints with the checkpoint that removes its traces. @returns the description of this loss, or of an
  * earlier loss that the OSD has not recorded yet, or ''.
  */
-function noteLoss({ state: { view, log }, staleMarkers }: LoadResult, found: LogContents): string {
+function noteLoss({ state: { view, log }, staleMarkers }: LoadResult, found: LogContents, isCut: boolean): string {
   const key = metaKey(UNRECORDED_LOSS)
-  const loss = staleMarkers.length > 0 ? LOST_CHECKPOINT : lossIn(found)
+  const loss = staleMarkers.length > 0 ? LOST_CHECKPOINT : (lossIn(found) ?? (isCut ? CUT_LOG : undefined))
   for (const marker of staleMarkers) view.put(marker, undefined)
   if (loss !== undefined) {
     log.error({ loss }, 'the store has lost logged changes')
@@ -126,8 +127,9 @@ export async function mountState(disk: Disk, opened: StoreFiles, tunables: Store
   if (skipped.length > 0) flaws.push(`${skipped.length} logged changes could not be replayed: ${skipped[0]}`)
   if (torn !== undefined)
     log.warn({ seq: torn }, 'discarded the incomplete last frame of the log; its write was interrupted, or the disk has damaged it')
+  const isCut = isLogCut(state, files)
   await noteShortFile(state)
-  const loss = noteLoss(loaded, found)
+  const loss = noteLoss(loaded, found, isCut)
   if (loss !== '') flaws.push(loss)
   if (flaws.length > 0) state.summary.abandon()
   await checkpointReplayed(state, checkpoint, found)
@@ -140,13 +142,20 @@ export async function mountState(disk: Disk, opened: StoreFiles, tunables: Store
 const isCutOff = (state: StoreState, block: number): boolean => block >= state.file.blocks && !state.deferred(block)
 
 /** Counts the blocks in use that lie beyond the end of the file. Call it after the replay. */
-export function countCutOff(state: StoreState): number {
+function countCutOff(state: StoreState): number {
   const { allocator, file, open } = state
   const freed = new Set(open.freed)
   let count = 0
   for (let block = file.blocks; block < allocator.highWater; block++)
     if (allocator.isValid(block) && allocator.isUsed(block) && !freed.has(block) && isCutOff(state, block)) count++
   return count
+}
+
+export const CUT_LOG = 'the block file ends before the end of its write-ahead log, so the last writes may be lost'
+/** A young file also ends within its log, but then it has no data beyond that. Call it after the replay. */
+export function isLogCut(state: StoreState, { superblock }: StoreFiles): boolean {
+  const { start, count } = logRun(superblock)
+  return state.file.blocks < start + count && countCutOff(state) > 0
 }
 
 function earlierSuspects({ view }: StoreState): ObjectKey[] {

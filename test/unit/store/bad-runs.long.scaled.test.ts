@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import type { Env } from '../../../src/env/mod.ts'
 import { type SimStorage, SimWorld } from '../../../src/env/sim/mod.ts'
 import { expandBlockStore } from '../../../src/store/block/expand.ts'
+import { CUT_LOG } from '../../../src/store/block/mount.ts'
 import {
   type BlockStore,
   Damage,
@@ -88,8 +89,8 @@ const namesWith = ({ objects }: Stored, isHit: (block: number) => boolean): stri
   [...objects].flatMap(([name, { blocks }]) => (blocks.some(isHit) ? name : [])).sort()
 
 /** @returns the objects that fail with EIO. All others must have their content. */
-async function unreadableIn(store: BlockStore, { objects }: Stored): Promise<string[]> {
-  assert.deepEqual(store.flaws, [])
+async function unreadableIn(store: BlockStore, { objects }: Stored, flaws: readonly string[] = []): Promise<string[]> {
+  assert.deepEqual(store.flaws, flaws)
   const listed = await store.listObjects(cid, { max: 1000 })
   assert.deepEqual(listed.objects.map(({ name }) => name).sort(), [...objects.keys()].sort())
   const unreadable: string[] = []
@@ -158,7 +159,7 @@ test('a block file that is too short names the objects that it has cut off, also
         for (let start = 0; start < 2; start++) {
           const store = await openBlockStore(env, path)
           expect((await readSuspects(store)).map(({ name }) => name).sort(), `seed ${seed}, ${end} blocks`).toEqual(lost)
-          expect(lost).toEqual(expect.arrayContaining(await unreadableIn(store, stored)))
+          expect(lost).toEqual(expect.arrayContaining(await unreadableIn(store, stored, end < LOG.to ? [CUT_LOG] : [])))
           await store.queueTransaction([{ op: 'write', cid, oid: oid('large'), offset: 0, data: [new Uint8Array(1 << 20)] }])
           await store.queueTransaction([{ op: 'remove', cid, oid: oid('large') }])
           await store.close()

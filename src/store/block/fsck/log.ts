@@ -11,7 +11,7 @@ import { type KeyRange, KvView } from '../kv-view.ts'
 import { DEFAULT_TUNABLES } from '../layout.ts'
 import { loadState } from '../load.ts'
 import { acceptMixture, findMixture } from '../mixture.ts'
-import { checkpointReplayed, countCutOff } from '../mount.ts'
+import { CUT_LOG, checkpointReplayed, isLogCut } from '../mount.ts'
 import { readLog, replay } from '../replay.ts'
 import { encodeTotals } from '../state.ts'
 import { logRun } from '../superblock.ts'
@@ -50,10 +50,9 @@ export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean)
     ...(mixture ? [mixture.message] : gapIn(log)),
     ...(await replay(state, log.frames)).map((why) => `cannot replay a logged change: ${why}`),
   ]
-  // A young file also ends within its log, but then it has no data beyond that.
   const { start, count } = logRun(files.superblock)
-  const isCut = state.file.blocks < start + count && countCutOff(state) > 0
-  if (isCut) lost.push('the block file ends before the end of its write-ahead log, so the last writes may be lost')
+  const isCut = isLogCut(state, files)
+  if (isCut) lost.push(CUT_LOG)
   if (repair) {
     if (isCut) await state.file.write(start + count - 1, 1, zerosOf(1))
     await checkpointReplayed(state, checkpoint, log)
