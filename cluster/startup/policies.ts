@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ask } from '../../src/base/commands/ask.ts'
 import { pgTablesOf } from '../../src/base/commands/replies.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { isAlive } from '../../src/datadir/daemon-state.ts'
 import { offerKey } from '../../src/datadir/keys.ts'
 import { daemonsOf, isAmongOthers } from '../../src/datadir/layout.ts'
 import { announce } from '../machines/announce.ts'
@@ -58,6 +59,7 @@ export function existingCluster(start: Start): StartPolicy {
       return ownQuorum(start)
     },
     async applyChanges() {
+      await forgetEarlierOsds(start)
       await applyChanges(cluster, prepared, start.command)
       if (prepared.before?.store === 'memory' && !prepared.isRestored) await recreateFileSystems(cluster.command)
     },
@@ -72,6 +74,18 @@ export function existingCluster(start: Start): StartPolicy {
       if (lost.length > 0 && (count - lost.length) * 2 <= count) throw cannotServe(cluster, lost, NO_QUORUM)
     },
   }
+}
+
+/**
+ * Marks down the OSDs that the map still shows as up from before a crash or a snapshot. A start otherwise waits for them through their PGs,
+ * but a cluster without pools would count as healthy before they have booted.
+ */
+async function forgetEarlierOsds({ cluster, command }: Start): Promise<void> {
+  const { pools, osds } = await ask(command, { prefix: 'osd dump' })
+  if (pools.length > 0) return
+  const absent = cluster.states().flatMap((state) => (isAlive(state) ? [] : state.name))
+  const ids = osds.flatMap(({ osd, up }) => (up && absent.includes(`osd.${osd}`) ? String(osd) : []))
+  if (ids.length > 0) await command({ prefix: 'osd down', ids })
 }
 
 /** The cluster's own connection, whose commands wait for the quorum. It outlives the start. */
