@@ -16,6 +16,7 @@ import { type HostedDaemon, type Hosting, hostDaemon, unlessAborted } from './ho
 import { stopDaemon } from './processes.ts'
 import { completeRunner, type Runner } from './runner.ts'
 import type { DaemonInternals } from './running-daemon.ts'
+import { noteFailure } from './server-notice.ts'
 import type { InlineParts } from './start.ts'
 import type { ThreadSettings } from './thread/protocol.ts'
 
@@ -113,6 +114,10 @@ export function inlineRunner(
     if (!daemon) throw new SepiolaError('ESHUTDOWN', `${name} is not running`)
     return daemon
   }
+  const fail = (name: string, how: string, error: Error): void => {
+    failed.set(name, { text: `${how}: ${error.message}`, causes: causesOf(error) })
+    if (notice) noteFailure(notice)
+  }
   const hostingOf = (name: string, share: LockShare, signal: AbortSignal | undefined): Hosting => ({
     name,
     dir,
@@ -122,7 +127,7 @@ export function inlineRunner(
     notice,
     signal,
     onFatal(error, ended): void {
-      failed.set(name, { text: `exited: ${error.message}`, causes: causesOf(error) })
+      fail(name, 'exited', error)
       daemons.delete(name)
       removePidFile(dir, name)
       void ended.then(share.release)
@@ -169,7 +174,7 @@ export function inlineRunner(
       const hosting = hostingOf(name, share, signal)
       const starting = unlessAborted(name, share.held, signal).then(() => host(hosting))
       const hosted = await starting.catch(async (error: Error) => {
-        failed.set(name, { text: `could not start: ${error.message}`, causes: causesOf(error) })
+        fail(name, 'could not start', error)
         await share.release()
         throw error
       })

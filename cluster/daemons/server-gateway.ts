@@ -13,7 +13,7 @@ import type { OSDMap } from '../../src/maps/mod.ts'
 import type { Front, Rgw } from '../../src/rgw/mod.ts'
 import { isOfGateway } from './availability.ts'
 import type { RunningDaemon } from './running-daemon.ts'
-import { readNotice } from './server-notice.ts'
+import { hasAnyFailed, readNotice } from './server-notice.ts'
 
 export interface ServerGatewayHost {
   readonly dir: string
@@ -32,8 +32,10 @@ export interface ServerGatewayHost {
 
 const CHECK_MS = 500
 const RETRY_MS = 1000
-/** A cause is reported after this many checks. Every start passes through a state in which the OSD is down. */
+/** A cause is reported after this many checks. */
 const SETTLED_CHECKS = 4
+/** The same for the state in which the OSD is down, through which every start passes. On a busy machine it lasts for several seconds. */
+const STARTING_CHECKS = 30
 const NO_MONITOR: Outage = { kind: 'no-monitor' }
 const BLOCKLISTED: Outage = { kind: 'gateway-blocklisted' }
 
@@ -66,6 +68,7 @@ export class ServerGateway implements RunningDaemon {
   #giveUp: ((cause: Outage) => void) | undefined
   #obstacle: { readonly map: OSDMap; readonly found: Obstacle | undefined } | undefined
   #failedChecks = 0
+  #hasBeenReady = false
   #reported: string | undefined
   #isStopped = false
 
@@ -141,6 +144,7 @@ export class ServerGateway implements RunningDaemon {
     if (this.#s3Faults) daemon.setS3Faults?.(...this.#s3Faults)
     if (this.#host.front.threads.isFirst) this.#started.resolve()
     await daemon.inside.rgw?.whenReady()
+    this.#hasBeenReady = true
     this.#started.resolve()
     return new Promise((resolve) => (this.#giveUp = resolve))
   }
@@ -177,6 +181,10 @@ export class ServerGateway implements RunningDaemon {
     if (keyProblem) this.#giveUp?.(keyProblem)
   }
 
+  #isStarting(outages: readonly Outage[]): boolean {
+    return !this.#hasBeenReady && !hasAnyFailed(this.#host.notice) && outages.every(mayEndByItself)
+  }
+
   #check(): void {
     const { front, log, dir } = this.#host
     this.#reconnectIfNeeded()
@@ -190,7 +198,7 @@ export class ServerGateway implements RunningDaemon {
       if (this.#reported === undefined || !this.#daemon?.inside.rgw?.isReady) return
       this.#reported = undefined
       log.warn({}, 'the server is ready again')
-    } else if (this.#failedChecks >= SETTLED_CHECKS) {
+    } else if (this.#failedChecks >= (this.#isStarting(outages) ? STARTING_CHECKS : SETTLED_CHECKS)) {
       if (!outages.every(mayEndByItself)) front.gate.refuse(cause)
       if (!front.threads.isFirst) return
       const where = outages.some(namesCommand) ? ` (add --dir ${commandWord(dir)})` : ''

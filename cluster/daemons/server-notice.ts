@@ -4,8 +4,8 @@ import type { Outage } from '../../src/base/causes.ts'
 import { jsonOrUndefined } from '../../src/base/mod.ts'
 
 const JSON_BYTES_MAX = 16_384
-/** The length of the JSON, and the number of uses. */
-const HEADER_BYTES = 8
+/** The length of the JSON, and the number of uses, and whether any daemon has ever failed. */
+const HEADER_BYTES = 12
 
 export const newNotice = (): SharedArrayBuffer => new SharedArrayBuffer(HEADER_BYTES + JSON_BYTES_MAX)
 
@@ -27,6 +27,11 @@ export const hasNotice = (notice: SharedArrayBuffer): boolean => Atomics.load(le
 /** A notice that is being replaced at this moment reads as empty. */
 export const readNotice = (notice: SharedArrayBuffer): readonly Outage[] =>
   hasNotice(notice) ? ((jsonOrUndefined(jsonIn(notice)) as Outage[] | undefined) ?? []) : []
+
+const failedIn = (notice: SharedArrayBuffer): Int32Array => new Int32Array(notice, 8, 1)
+/** The server writes no outages before it has started, so its gateway needs this to tell a failed start from a slow start. */
+export const noteFailure = (notice: SharedArrayBuffer): void => void Atomics.store(failedIn(notice), 0, 1)
+export const hasAnyFailed = (notice: SharedArrayBuffer): boolean => Atomics.load(failedIn(notice), 0) === 1
 
 const usesIn = (notice: SharedArrayBuffer): Int32Array => new Int32Array(notice, 4, 1)
 export const usesOf = (notice: SharedArrayBuffer): number => Atomics.load(usesIn(notice), 0)

@@ -2,7 +2,7 @@
 
 import { expect, test, vi } from 'vitest'
 import { ServerGateway } from '../../../cluster/daemons/server-gateway.ts'
-import { newNotice } from '../../../cluster/daemons/server-notice.ts'
+import { newNotice, noteFailure } from '../../../cluster/daemons/server-notice.ts'
 import { silentLogger } from '../../../src/base/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
@@ -44,4 +44,32 @@ test.each<[state: string, cause: string, isRefused: boolean, prepare: (driver: M
   await world.run(starting)
   expect(front.cause).toContain(cause)
   expect(refuse.mock.calls.length > 0).toBe(isRefused)
+})
+
+test.each([
+  ['is only slow, is not reported for 14 s', false, 14_000],
+  ['has failed to start, is reported after 2 s', true, 1500],
+])('an OSD that %s', async (_, hasFailed, silentMs) => {
+  const driver = new MapDriver({ osd_pool_default_size: 1 })
+  driver.run('osd pool create default.rgw.meta 1')
+  driver.run('osd pool application enable default.rgw.meta rgw')
+  bootAndStop(driver)
+  const world = new SimWorld({ seed: 1 })
+  const warn = vi.fn()
+  const notice = newNotice()
+  if (hasFailed) noteFailure(notice)
+  void ServerGateway.start({
+    dir: '/data',
+    timers: world.process('rgw.a').timers,
+    log: { ...silentLogger, warn },
+    front: { threads: SINGLE_THREAD } as unknown as Front,
+    notice,
+    entity: 'client.rgw.a',
+    givenUp: undefined,
+    start: (onConnected) => new Promise(() => onConnected({ osdMap: driver.map, addr: '127.0.0.1:0/1' } as Rados)),
+  })
+  await world.run(silentMs)
+  expect(warn).not.toHaveBeenCalled()
+  await world.run(1500)
+  expect(warn).toHaveBeenCalledExactlyOnceWith({}, expect.stringContaining('osd.0 is down'))
 })
