@@ -47,6 +47,7 @@ export const messageTypes = {
   ServiceBeacon: { id: 89, codec: pb.ServiceBeacon },
   OsdScrub: { id: 90, codec: pb.OsdScrub },
   ClientPath: { id: 91, codec: pb.ClientPath },
+  ClientWait: { id: 92, codec: pb.ClientWait },
   OsdMapOffer: { id: 95, codec: pb.OsdMapOffer },
   MonPaxos: { id: 96, codec: pb.MonPaxos },
   MonForward: { id: 97, codec: pb.MonForward },

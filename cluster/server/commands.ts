@@ -10,7 +10,7 @@ import type { OpenRequest } from './open.ts'
 
 const REPORT_MS_MAX = 5000
 
-/** No peer reports the last OSD, so the health would be OK until its beacon is overdue. */
+/** The monitors notice the exit a moment later. This makes the health show it as soon as the command has returned. */
 async function reportIfLast(cluster: Cluster, osd: string): Promise<void> {
   const running = (kind: string): number =>
     cluster.daemons().filter(({ name, state }) => name.startsWith(kind) && state === 'running').length

@@ -97,7 +97,7 @@ class ServerChecks {
   async #onFailure(daemon: string, err: string, isNew: boolean): Promise<void> {
     const signal = this.#signal
     if (isNew && !signal.aborted) this.#log.error({ daemon, err }, 'cannot restart a daemon; retrying')
-    // No other OSD may be there to report it, and the monitors would show it as up until its beacon is overdue.
+    // The monitors cannot tell that it has exited if another program has taken its port.
     if (daemon.startsWith('osd.'))
       await markOsdDown(this.#cluster, daemon, { signal }).catch(
         logFailure(this.#log, `cannot mark ${daemon} down`, isInterruption, () => signal.aborted),

@@ -117,10 +117,10 @@ async function runWithConnection(words: readonly string[], globals: Globals, io:
     isDiskWatched = true
   }
   if (topLevelOf(words)?.watchesDisk) watchDisk()
-  const found: Connect = async () => {
+  const found: Connect = async (options) => {
     connection.isPending = true
     watchDisk()
-    const rados = await connect()
+    const rados = await connect(options)
     connection.isPending = false
     // No user can interrupt an embedded command.
     if (io.cutOff) rados.limitWaits()

@@ -9,10 +9,11 @@ import {
   type PgId,
   parsePgId,
   refuseRestraints,
+  reportedElsewhere,
   SepiolaError,
   silentLogger,
 } from '../base/mod.ts'
-import type { Env } from '../env/mod.ts'
+import { type Env, sleep } from '../env/mod.ts'
 import { type FSMap, instanceString, type OSDMap, parseInstance } from '../maps/mod.ts'
 import type { MonClientApi } from '../msg/mod.ts'
 import { Tracer } from '../trace/mod.ts'
@@ -24,6 +25,7 @@ import { ClusterLog } from './monitors/cluster-log.ts'
 import { reportedCause } from './monitors/reported-cause.ts'
 import { clusterStats } from './monitors/stats.ts'
 import { NativeMonitors } from './native/monitors.ts'
+import { QUORUM_WAIT_MS } from './native/tell-mon.ts'
 import { type Anchor, KeepAlive } from './objecter/keep-alive.ts'
 import { Objecter } from './objecter/objecter.ts'
 import { OpenedPools } from './pool/opened-pools.ts'
@@ -128,6 +130,7 @@ export class Rados implements RadosClient, AsyncDisposable {
       awaited: this.awaited,
       tracing: { tracer: this.#tracer, isOfServer: serversTracer !== undefined },
       wantMap: (epoch) => this.#monitors.wantMap(epoch),
+      reportWait: ports.reportWait,
     })
   }
 
@@ -140,9 +143,14 @@ export class Rados implements RadosClient, AsyncDisposable {
     checkOptions(inject, { env: 'object', tracer: 'object', anchor: 'object' })
     return connectWith(connect, inject, (context) => new Rados(context, connect, inject.tracer).#open(context))
   }
-  async #open({ signal, timeoutMs, explain }: ConnectContext): Promise<this> {
+  /** @internal Like `connect`, but it also resolves if a monitor answers without a quorum. Only `tellMon` and `monitorNames` may be used. */
+  static async connectToMonitors(connect: ConnectOptions): Promise<Rados> {
+    return connectWith(connect, {}, (context) => new Rados(context, connect, undefined).#open(context, false))
+  }
+  async #open({ signal, timeoutMs, explain }: ConnectContext, needsQuorum = true): Promise<this> {
     try {
-      await this.awaited.during(this.#monitors.start({ signal, timeoutMs }))
+      const started = this.#monitors.start({ signal, timeoutMs })
+      await this.awaited.during(needsQuorum || this.protocol === 'ceph' ? started : this.#untilAnyMonitor(started))
       return this
     } catch (error) {
       await this.close()
@@ -151,6 +159,13 @@ export class Rados implements RadosClient, AsyncDisposable {
       }
       throw error
     }
+  }
+
+  async #untilAnyMonitor(started: Promise<void>): Promise<void> {
+    const ended = new AbortController()
+    const answered = sleep(this.#env.timers, QUORUM_WAIT_MS, ended.signal).then(() => this.monitorNames({ signal: ended.signal }))
+    // If no monitor answers, the start goes on waiting, and its error names the cause.
+    await Promise.race([started, answered.catch(reportedElsewhere).then((names) => names ?? started)]).finally(() => ended.abort())
   }
 
   #startOver(): void {
@@ -373,6 +388,10 @@ export class Rados implements RadosClient, AsyncDisposable {
   async tellMon(name: string, command: TellCommand, options: CallOptions = {}): Promise<TellResult> {
     checkOptions(options, CALL_OPTIONS)
     return this.awaited.during(this.#monitors.tell(name, command, { ...options, timeoutMs: options.timeoutMs ?? TELL_TIMEOUT_MS }))
+  }
+  /** @internal It needs no quorum. */
+  monitorNames({ signal }: Pick<CallOptions, 'signal'>): Promise<string[]> {
+    return this.awaited.during(this.#native('the list of monitors').names({ signal, timeoutMs: TELL_TIMEOUT_MS }))
   }
   /**
    * Sends a command to the current primary of a PG (`ceph pg PGID COMMAND`). The default timeout is 30 seconds.

@@ -27,7 +27,6 @@ import type { Services } from './core/services.ts'
 import { DISK_REPORT, LowDisks } from './low-disks.ts'
 import { ManagerRunner, managerIdentity } from './manager/runner.ts'
 import type { ManagerProgram } from './manager/types.ts'
-import { MdsProbe } from './mds-probe.ts'
 import { BadPaths, PATH_REPORT, PROBE_TIMEOUT_MS } from './quorum/bad-paths.ts'
 import { Leadership } from './quorum/leadership.ts'
 import { Members } from './quorum/members.ts'
@@ -45,6 +44,7 @@ import { issueTickets } from './sessions/tickets.ts'
 import type { OpenedStore } from './store/mkfs.ts'
 import type { MonStore } from './store/store.ts'
 import { scrubStore } from './store-scrubber.ts'
+import { Suspects } from './suspects.ts'
 
 const TICK_MS = 1000
 /** Monitors of an earlier format do not understand pings. */
@@ -79,7 +79,7 @@ export class MonitorDaemon {
   readonly #subscriptions: Subscriptions
   readonly #publisher: Publisher
   readonly #background: Background
-  readonly #mdsProbe: MdsProbe
+  readonly #suspects: Suspects
   readonly #manager: ManagerRunner
   readonly #clients: ClientSessions
   readonly #proposals: Proposals
@@ -178,14 +178,14 @@ export class MonitorDaemon {
       options: parts.options,
       log,
     })
-    this.#mdsProbe = new MdsProbe(
-      env,
-      (gid) => services.fsmap.map?.daemon(gid) !== undefined,
-      ({ gid }) => {
-        const request = reportRequest(parts.name, 'MdsFailure', { gid, reporter: self })
-        if (request && !this.#stopped) this.#dispatch.handle(request)
+    this.#suspects = new Suspects({
+      ...parts,
+      isLeader: () => this.isLeader,
+      report: (type, body) => {
+        const request = reportRequest(parts.name, type, body)
+        if (request) this.#dispatch.handle(request)
       },
-    )
+    })
     this.#dispatch = new Dispatch(this.#dispatchHost(), services.all, log)
     this.#localCommands = new LocalCommands(`${self}/${this.#messenger.nonce}/${Math.floor(env.clock.now())}`)
     this.#manager = new ManagerRunner({ ...parts, localCommands: this.#localCommands, addr: () => this.addr, dispatch: this.#dispatch })
@@ -297,7 +297,7 @@ export class MonitorDaemon {
     this.#paxos.stop()
     this.#ticker?.cancel()
     this.#background.stop()
-    this.#mdsProbe.close()
+    this.#suspects.close()
     this.#members.links.close()
     await Promise.all([this.#messenger.close(), managerStopped])
     await this.#store.close()
@@ -404,7 +404,7 @@ export class MonitorDaemon {
   }
 
   #afterTicks(context: MonContext): void {
-    if (this.#leadership.isLeading) for (const mds of this.#services.fsmap.suspects(context)) this.#mdsProbe.suspect(mds)
+    if (this.#leadership.isLeading) this.#suspects.checkBeacons(context)
     this.#background.resume()
     if (this.#proposals.hasPending()) this.#proposals.soon()
   }
@@ -451,7 +451,7 @@ export class MonitorDaemon {
         else this.#clients.opened(session)
       },
       onReset: (session, reason) => {
-        this.#suspectMds(session.peer)
+        this.#suspects.sessionClosed(session.peer, this.#subscriptions.topicsOf(session).length > 0)
         this.#clients.ended(session)
         if (this.#members.isMonitor(session)) this.#members.onReset(session, reason)
       },
@@ -463,13 +463,6 @@ export class MonitorDaemon {
     if (this.#stopped || this.#formats.refuses(session, message)) return
     if (!this.#members.isMonitor(session)) this.#clients.handle(session, message)
     else if (!this.#members.handle(session, message)) this.#onPeerMessage(this.#members.links.rankOf(session), message)
-  }
-
-  /** An MDS whose session has closed may have been killed. */
-  #suspectMds(peer: EntityName): void {
-    if (this.#stopped || !peer.startsWith('mds.')) return
-    const mds = this.#services.fsmap.map?.daemonByName(peer.slice('mds.'.length))
-    if (mds) this.#mdsProbe.suspect(mds)
   }
 
   #onPeerMessage(rank: number | undefined, message: Message): void {

@@ -16,6 +16,7 @@ import { findCommand, unsupportedCommand } from '../common/tool.ts'
 import { cephCommands, managerShapes } from './commands.ts'
 import { checkFlags } from './known-flags.ts'
 import { commandForCeph, describedCommands } from './on-ceph.ts'
+import { commitOwnKey, prepareOwnKey } from './own-key.ts'
 
 const SHOWS_UPGRADE = ['status', 'upgrade status', 'upgrade finalize']
 const PRINTS_SECRETS = /^(auth|config-key|fs (subvolume )?authorize|machine token)\b/
@@ -56,7 +57,11 @@ export async function runMonCommand(
   const args = isOwnProtocol ? parsed.args : commandForCeph(parsed.args, await describedCommands(rados, io.signal))
   const isUpgrading = (): boolean => isOwnProtocol && rados.osdMap.format < NEWEST_FORMAT
   if (found.command.name === 'health webhook test') return (await import('./webhook-test.ts')).testWebhook(rados, io)
-  let reply = await rados.monCommand({ ...args, format: globals.format }, data, { signal: io.signal })
+  const isOwnKey = found.command.name === 'auth rotate' && isOwnProtocol && parsed.args['entity'] === rados.name
+  const prepared = isOwnKey ? await prepareOwnKey(rados, { ...args, format: globals.format }, io.signal) : undefined
+  let reply = prepared
+    ? { rc: 0, outs: `rotated key for ${rados.name}`, out: prepared }
+    : await rados.monCommand({ ...args, format: globals.format }, data, { signal: io.signal })
   if (SHOWS_UPGRADE.includes(found.command.name) && isUpgrading())
     reply = await (await import('./upgrade.ts')).withUpgradeState(rados, found.command.name, reply, {
       format: globals.format,
@@ -71,6 +76,7 @@ export async function runMonCommand(
       if (!isWhole && out[out.byteLength - 1] !== 10) io.out('\n')
     }
   }
+  if (prepared) await commitOwnKey(rados, io.signal)
   if (found.command.name === 'status') await noteBrokenLinks(globals, io)
   const isDetail =
     found.command.name === 'health' && parsed.args['detail'] !== undefined && globals.format === 'plain' && output === undefined

@@ -25,7 +25,7 @@ export function connector(
 ): { connect: Connect; close(): Promise<void>; readonly isAsMachine: () => boolean } {
   let connection: Promise<Rados> | undefined
   let isAsMachine = false
-  const open = async (): Promise<Rados> => {
+  const open = async (needsQuorum: boolean): Promise<Rados> => {
     // Loaded lazily because daemons also start through the CLI and do not need these modules.
     const [{ entity, textOf }, { Rados }, { hasCluster }, { readKey }, { authorityInKeyring }] = await Promise.all([
       import('../../base/mod.ts'),
@@ -34,6 +34,7 @@ export function connector(
       import('../../datadir/identity.ts'),
       import('../../datadir/tls.ts'),
     ])
+    const connect = needsQuorum ? Rados.connect : Rados.connectToMonitors
     const { mon, keyring, name, tlsCa, conf, protocol, connectTimeoutMs } = globals
     const common = { name, protocol, signal, onWait, ...(connectTimeoutMs === undefined ? {} : { timeoutMs: connectTimeoutMs }) }
     try {
@@ -43,7 +44,7 @@ export function connector(
     }
     if (mon === undefined) {
       const key = keyring === undefined ? undefined : readKey(keyring, name)
-      const rados = await Rados.connect({ ...common, dir: globals.dir, key })
+      const rados = await connect({ ...common, dir: globals.dir, key })
       isAsMachine = rados.name !== name
       return rados
     }
@@ -54,15 +55,15 @@ export function connector(
     }
     if (conf !== undefined) {
       const { key, ca } = await (await import('./conf.ts')).credentialsOf(conf, globals)
-      return Rados.connect({ ...common, conf, monHosts, key, tls: tlsWith(ca) })
+      return connect({ ...common, conf, monHosts, key, tls: tlsWith(ca) })
     }
     const path = keyring ?? (hasCluster(globals.dir) ? `${globals.dir}/keyring` : undefined)
     if (path === undefined) throw new UsageError('--mon requires --keyring FILE')
-    return Rados.connect({ ...common, monHosts, key: readKey(path, name), tls: tlsWith(authorityInKeyring(path)) })
+    return connect({ ...common, monHosts, key: readKey(path, name), tls: tlsWith(authorityInKeyring(path)) })
   }
   return {
     isAsMachine: () => isAsMachine,
-    connect: () => (connection ??= open()),
+    connect: (options) => (connection ??= open(options?.needsQuorum ?? true)),
     async close(): Promise<void> {
       await connection?.then((rados) => rados.close(), reportedElsewhere).catch(logFailure(processLog, 'cannot close the connection'))
     },

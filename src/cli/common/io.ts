@@ -31,6 +31,7 @@ export interface CliIo {
   readonly cutOff?: AbortSignal
 }
 
-export type Connect = () => Promise<Rados>
+/** A command has one connection, so only its first call decides whether it needs a quorum. Default: true. */
+export type Connect = (options?: { readonly needsQuorum: boolean }) => Promise<Rados>
 
 export { UsageError } from '../../base/errors.ts'

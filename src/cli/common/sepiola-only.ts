@@ -5,8 +5,8 @@ import type { Connect } from './io.ts'
 /** Returns a connector that fails before the command has sent anything, if the connection uses Ceph's protocol. */
 export const sepiolaOnly =
   (connect: Connect, command: string, instead: string): Connect =>
-  async () => {
-    const rados = await connect()
+  async (options) => {
+    const rados = await connect(options)
     if (rados.protocol === 'ceph') throw new SepiolaError('EOPNOTSUPP', `'${command}' is not supported on Ceph; ${instead}`)
     return rados
   }

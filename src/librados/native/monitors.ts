@@ -9,7 +9,7 @@ import type { MonitorEvents, MonitorPort } from '../ports/monitors.ts'
 import type { ClientInstance } from '../ports/ports.ts'
 import type { CallOptions, CommandResult, TellResult } from '../types.ts'
 import { Registration } from './registration.ts'
-import { tellMon } from './tell-mon.ts'
+import { monitorsOf, tellMon } from './tell-mon.ts'
 
 const FIRST_MAP_WAIT_MS = 500
 
@@ -116,6 +116,10 @@ export class NativeMonitors implements MonitorPort {
   }
   tell(monitor: string, command: object, call: CallOptions & { timeoutMs: number }): Promise<TellResult> {
     return tellMon({ env: this.#env, monitors: this.client, options: this.#options }, monitor, command, call)
+  }
+  /** It needs no quorum. */
+  async names(call: CallOptions & { timeoutMs: number }): Promise<string[]> {
+    return (await monitorsOf({ env: this.#env, monitors: this.client, options: this.#options }, call)).map(({ name }) => name)
   }
   followLog(isWanted: boolean): void {
     if (isWanted) this.client.subscribe('log', 0)

@@ -3,7 +3,7 @@ import { createMessenger } from '../../msg/mod.ts'
 import type { OpenPorts } from '../ports/ports.ts'
 import { type NativeAccess, NativeMonitors } from './monitors.ts'
 import { NativeOsds } from './osds.ts'
-import { pathReporter } from './path-reports.ts'
+import { pathReporter, waitReporter } from './path-reports.ts'
 
 export const nativePorts =
   (access: NativeAccess): OpenPorts =>
@@ -14,5 +14,5 @@ export const nativePorts =
     const osds = new NativeOsds({ client: name, incarnation: nonce }, (dispatcher) =>
       createMessenger({ env, self: name, nonce, auth: { client: monitors.client }, options, log, dispatcher, onBadPath }),
     )
-    return { protocol: 'sepiola', monitors, osds }
+    return { protocol: 'sepiola', monitors, osds, reportWait: waitReporter(instance, monitors.client, () => monitors.format) }
   }

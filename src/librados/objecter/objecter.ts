@@ -30,6 +30,7 @@ import { Links, leaderFailed } from './links.ts'
 import { MissingPoolError } from './missing-pool.ts'
 import { ObjectOp, type OpReply, OsdQuery, osdInstanceKey, type PendingRequest, type Placement, Placements } from './pending.ts'
 import { ReadOrder } from './read-order.ts'
+import { SlowOsds, type SlowOsdsHost } from './slow-osds.ts'
 import { StallLimit, type StallSettings, waitOf } from './stalls.ts'
 import { type OpTracing, traceOp } from './trace.ts'
 import { Watches } from './watches.ts'
@@ -52,6 +53,8 @@ export interface ObjecterContext {
   readonly tracing?: OpTracing
   /** Requests the maps after this epoch from the monitors immediately. */
   readonly wantMap: (epoch: number) => void
+  /** @internal */
+  readonly reportWait?: SlowOsdsHost['report'] | undefined
 }
 
 export class Objecter implements OsdEvents {
@@ -84,6 +87,7 @@ export class Objecter implements OsdEvents {
   readonly #aborted = new WeakMap<AbortSignal, string>()
   #retry: TimerHandle | undefined
   #stalls: StallLimit | undefined
+  readonly #slowOsds: SlowOsds | undefined
   #resends = 0
   #sent = 0
   #completed = 0
@@ -99,6 +103,8 @@ export class Objecter implements OsdEvents {
 
   constructor(context: ObjecterContext) {
     this.#context = context
+    const { env, reportWait: report } = context
+    this.#slowOsds = report && new SlowOsds({ timers: env.timers, map: () => this.#map, operations: () => this.#pending.values(), report })
     this.watches = new Watches({
       env: context.env,
       submit: (request) => this.submit(request),
@@ -325,6 +331,7 @@ export class Objecter implements OsdEvents {
     this.#bytesInFlight += op.bytes
     op.tid = ++this.#lastTid
     this.#pending.set(op.tid, op)
+    this.#slowOsds?.wake()
     if (op instanceof ObjectOp && !op.isUrgent) this.#readOrder.begin(op)
     this.#place(op)
   }
@@ -508,6 +515,7 @@ export class Objecter implements OsdEvents {
       // This client is blocklisted by a map that it has not received yet.
       if (result === -errno.ESHUTDOWN && epoch > (this.#map?.epoch ?? 0)) this.#context.wantMap(this.#map?.epoch ?? 0)
       this.#stalls?.answered(op)
+      this.#slowOsds?.answered(op)
       if (this.#settle(op)) op.answer(reply)
       this.#endLink(op, result >= 0)
       return
@@ -550,6 +558,7 @@ export class Objecter implements OsdEvents {
     this.#closed = closedError()
     this.#retry?.cancel()
     this.local?.close()
+    this.#slowOsds?.stop()
     this.#stalls?.stop()
     for (const waiter of this.#mapWaiters) waiter.reject(this.#closed)
     this.#mapWaiters.clear()

@@ -11,6 +11,8 @@ interface Ports {
   readonly osds: OsdPort
   /** @internal Absent if the class `lock` takes Sepiola's encoding. */
   readonly lockEncoding?: LockEncoding
+  /** @internal Tells the monitors how long an OSD has owed replies. Absent if the protocol has no such report. */
+  readonly reportWait?: (osd: number, count: number, waitedMs: number) => void
 }
 
 /** A client instance, as both protocols need it. */

@@ -91,9 +91,10 @@ export function createServices(seeds: ServiceSeeds): Services {
   const recovery = new RecoveryService(monmap, maps.osdmap, maps.fsmap)
   const scrub = new StoreScrubService(maps.osdmap)
   const backups = new BackupService({ machines: () => machines.all, configKey: configKey.get })
-  const clientPaths = new ClientPathService(maps)
+  const clientPaths = new ClientPathService(maps, (daemon) => config.valuesFor(daemon))
   maps.health.otherChecks = (context) => [
     clientPaths.healthCheck(),
+    clientPaths.waitsCheck(),
     scrub.healthCheck(context),
     checkGateways(machines.gateways.down),
     ...backupChecks(backups.rows(context)),

@@ -319,11 +319,12 @@ export class Dispatch {
     if (!who || !caps) return false
     if (OPEN_TO_ALL.has(message.type)) return who.type !== 'client' || mayAll(caps, requester)
     if (message.type === 'ServiceBeacon') return mayRead(caps, requester, 'mgr')
-    if (message.type === 'ClientPath') return mayRead(caps, requester, 'osd')
+    if (message.type === 'ClientPath' || message.type === 'ClientWait') return mayRead(caps, requester, 'osd')
     if (!mayReport(caps, who.type, requester)) return false
     if (message.type === 'MdsBeacon') return requester.name === `mds.${message.body.name}`
     // Monitors also report the failures that they detect.
     if (message.type === 'MdsFailure') return who.type === 'mds' || who.type === 'mon'
+    if (message.type === 'OsdFailure') return who.type === 'osd' || who.type === 'mon'
     if (message.type === 'MonJoin') return who.type === 'mon'
     if (!OSD_SELF_REPORTS.has(message.type)) return who.type === 'osd'
     return requester.name === `osd.${(message.body as { osd?: number }).osd}`

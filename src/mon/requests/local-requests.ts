@@ -60,7 +60,7 @@ export class LocalCommands {
 /** Builds a report or join request from a monitor, to be dispatched like any other. Returns undefined if the message does not decode. */
 export function reportRequest(
   mon: string,
-  type: 'MdsFailure' | 'MonJoin',
+  type: 'MdsFailure' | 'OsdFailure' | 'MonJoin',
   body: object,
   send: Requester['send'] = () => {},
 ): Request | undefined {

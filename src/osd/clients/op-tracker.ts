@@ -17,8 +17,9 @@ export function slowOps({ env, pgs }: TrackedHost, complaintMs: number): { count
   let count = 0
   let oldestMs = 0
   for (const pg of pgs.values()) {
-    for (const { arrivedMs } of pg.ops.unanswered()) {
+    for (const { arrivedMs, steps } of pg.ops.unanswered()) {
       if (now - arrivedMs < complaintMs) break // the remaining operations arrived later
+      if (steps[0]?.code === OpCode.notify) continue // it waits for its watchers, and has its own timeout
       count++
       oldestMs = Math.max(oldestMs, now - arrivedMs)
     }

@@ -407,6 +407,10 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     for (const pg of this.pgs.values()) this.publish(pg)
     this.#reports.beacon()
   }
+  /** @internal The previous monitor suspects that this OSD has exited, because its session has closed. */
+  onMonitor(): void {
+    this.guard(() => this.#reports.beacon())
+  }
 
   #tick(): void {
     if (!this.#map || this.#loading.isDue) return

@@ -87,6 +87,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
     onOsdMaps: (maps) => daemon.onOsdMaps(maps),
     acceptsRecovery: (state): boolean => recovery.accepts(state, mon),
     onConfig: (update) => daemon.onConfig(update.values),
+    onConnected: () => daemon.onMonitor(),
     onMessage: (message) => daemon.scrubs.onMonitor(message),
   })
   const messenger = createMessenger({

@@ -114,6 +114,7 @@ export const monitor: Target<Sample[]> = async (harness) => {
       body: { lastSeq: 1, entries: [{ who: FUZZER, stampMs: 1e12, seq: 1, level: 'info', channel: 'cluster', text: 'a' }] },
     },
     { type: 'ServiceBeacon', body: beacon },
+    { type: 'ClientWait', body: { osd: 0, count: 1, waitedMs: 12_000, hostname: 'host', nonce: 1 } },
     { type: 'ClientPath', body: { peer: 'osd.0', state: 'silent', hostname: 'host' } },
   ]
   const subject = await subjectOf(simulated, {

@@ -4,7 +4,8 @@
 /** Written or sent only after `sepiola upgrade finalize`. The key is the file that checks the format. */
 export const gated: Readonly<Record<string, string>> = {
   'src/librados/objecter/links.ts': 'OsdOp.leader OsdOpLeader',
-  'src/librados/native/path-reports.ts': 'ClientPath messageTypes.ClientPath monitorServices.clientpaths',
+  'src/librados/native/path-reports.ts':
+    'ClientPath messageTypes.ClientPath monitorServices.clientpaths ClientWait messageTypes.ClientWait',
   'src/mon/monitor.ts': 'MonPaxos.trusts MonPaxos.stalled MonPaxos.handicap MonForward.relay_to MonPaths MonPathFinding',
   'src/rgw/workers/activity/history.ts': 'RgwActivity RgwActivityEntry RgwActivityObject RgwActivityIndex RgwActivitySpan',
   'src/rgw/storage/buckets/objects/shared-pieces.ts': 'RgwShare RgwReference RgwHead.share RgwPiece.share RgwPart.share',

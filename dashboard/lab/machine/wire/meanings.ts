@@ -77,7 +77,7 @@ export const meanings: Readonly<Record<MessageName, Meaning>> = {
     routine('heartbeat', 'A periodic beacon that shows the monitors that a daemon is alive.', '守护进程定期向监视器表明自己还活着。'),
   ),
   ...each(
-    ['OsdFailure', 'MdsFailure', 'ClientPath'],
+    ['OsdFailure', 'MdsFailure', 'ClientPath', 'ClientWait'],
     notable(
       'map',
       'Reports a daemon that does not respond or refuses connections, or withdraws such a report.',

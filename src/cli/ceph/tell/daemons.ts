@@ -55,9 +55,9 @@ export async function runTellOsd(id: string, words: readonly string[], io: CliIo
 export async function runTellMon(id: string, words: readonly string[], io: CliIo, connect: Connect): Promise<number> {
   const command = daemonCommandOf('mon', words)
   const send = (rados: Rados, mon: string): Promise<TellResult> => rados.tellMon(mon, command, { signal: io.signal })
-  if (id !== '*') return tell(io, connect, (rados) => send(rados, id))
-  const rados = await connect()
-  const names = await monitorNames(rados, io)
+  const rados = await connect({ needsQuorum: false })
+  if (id !== '*') return tell(io, connect, () => send(rados, id))
+  const names = await rados.monitorNames({ signal: io.signal })
   return tellAll(
     names.map((name) => ({ name: `mon.${name}`, send: () => send(rados, name) })),
     io,

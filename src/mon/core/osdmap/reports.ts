@@ -43,6 +43,8 @@ const WITNESS_WAIT_MS = 2000
 
 interface Beacon {
   readonly atMs: number
+  /** False if the leader only assumes the beacon, because its term has just begun. */
+  readonly isReceived: boolean
   readonly minLastEpochClean: number
 }
 
@@ -90,7 +92,8 @@ export class OsdReports {
   }
   #recordBeacon(id: number, context: MonContext, minLastEpochClean?: number): void {
     const known = this.#beacons.get(id)
-    this.#beacons.set(id, { atMs: context.monotonicMs, minLastEpochClean: minLastEpochClean ?? known?.minLastEpochClean ?? 0 })
+    const isReceived = minLastEpochClean !== undefined
+    this.#beacons.set(id, { atMs: context.monotonicMs, isReceived, minLastEpochClean: minLastEpochClean ?? known?.minLastEpochClean ?? 0 })
   }
 
   handle(message: Message, context: MonContext): readonly DaemonReply[] {
@@ -104,7 +107,8 @@ export class OsdReports {
         break
       }
       case 'OsdFailure':
-        this.#failure(message, context)
+        if (message.from.startsWith('mon.')) this.#refusedMonitor(message, context)
+        else this.#failure(message, context)
         break
       case 'OsdAlive':
         this.#alive(message.body.osd, message.body.wantUpThru)
@@ -249,6 +253,26 @@ export class OsdReports {
     this.failures.add(body.target, reporter, context.monotonicMs - Math.max(0, body.failedForMs))
     context.clog('debug', `osd.${body.target} reported failed by osd.${reporter}`)
     this.checkFailure(body.target, context)
+  }
+
+  /** Handles a monitor's report that an OSD's port refuses connections. A firewall can do that too, so the OSD is not declared dead. */
+  #refusedMonitor({ body, from }: Failure, context: MonContext): void {
+    const { map, pending } = this.#service
+    const id = body.target
+    const target = pending.osd(id)
+    if (!map?.isUp(id) || !target?.up || !isAddressed(body.targetAddr, target.addr) || body.epoch < target.upFrom) return
+    // An OSD sends a beacon when it has found another monitor.
+    const beacon = this.#beacons.get(id)
+    const isHeard = beacon?.isReceived && context.monotonicMs - beacon.atMs < body.failedForMs
+    if (isHeard || hasOsdFlag(pending, id, 'nodown')) return
+    context.clog('info', `osd.${id} failed (connection refused reported by ${from})`)
+    pending.markDown(id, context.nowMs, false)
+  }
+
+  /** Returns the OSDs that are up and have missed beacons. */
+  suspects(context: MonContext): number[] {
+    const limitMs = context.options.get('mon_osd_beacon_timeout_ms') / 3
+    return [...this.#beacons].flatMap(([id, { atMs }]) => (context.monotonicMs - atMs > limitMs ? [id] : []))
   }
 
   /** Marks an OSD down if enough reporters have had no response from it for long enough. */

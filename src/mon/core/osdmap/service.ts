@@ -93,6 +93,10 @@ export class OsdMapService implements MonService {
   metadata(id: number): OsdMetadata | undefined {
     return this.#metadata.get(id)
   }
+  /** Leader only. Returns the OSDs that are up and have missed beacons. */
+  suspects(context: MonContext): number[] {
+    return this.#reports.suspects(context)
+  }
   /** Returns one OSD of each release in the committed map. */
   sampleOfReleases(): number[] {
     return this.#metadata.sampleOfReleases()
