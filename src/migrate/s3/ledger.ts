@@ -70,6 +70,9 @@ export class Ledger {
   async intend(key: string, intent: pb.RgwPushedVersion.$Properties): Promise<void> {
     await this.#pool.omapSet(this.#shardOf(key), [[intentName(key), encodeRecord(pb.RgwPushedVersion, intent)]])
   }
+  async dropIntent(key: string): Promise<void> {
+    await this.#pool.omapRmKeys(this.#shardOf(key), [intentName(key)])
+  }
   async commit(
     key: string,
     pushed: Pick<Pushed, 'id' | 'mtimeMs' | 'size' | 'etag' | 'isMarker' | 'targetId' | 'targetEtag'>,

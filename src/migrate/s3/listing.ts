@@ -1,11 +1,10 @@
 // Lists the versions of a bucket on any S3 server, page by page.
 
 import { reportedElsewhere } from '../../base/mod.ts'
-import { type ListedEntry, listPages, textIn, wrongAnswer } from '../../s3/client/mod.ts'
+import { type ListedEntry, listPages, textIn, unquoted, wrongAnswer } from '../../s3/client/mod.ts'
 import type { Job, S3Bucket, Version } from './types.ts'
 
 export const PAGE_SIZE = 1000
-export const unquoted = (etag = ''): string => etag.replace(/^(?:W\/)?"(.*)"$/s, '$1')
 
 export interface ListRequest {
   readonly prefix: string

@@ -10,10 +10,11 @@ import {
   type S3Request,
   textIn,
   UNSUPPORTED,
+  unquoted,
 } from '../../s3/client/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../../s3/xml/mod.ts'
 import { Refusal } from '../report.ts'
-import { listVersions, unquoted } from './listing.ts'
+import { listVersions } from './listing.ts'
 import type { Attributes, Description, Grant, Job, Part, S3Bucket, Shape, Tag, Version } from './types.ts'
 
 const PARTS_MAX = 10_000

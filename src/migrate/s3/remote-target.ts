@@ -2,7 +2,16 @@
 // which original. An intent precedes each write. After a crash or a lost response, the key's current version is taken for the
 // copy if it fits the intent.
 import { checksumAlgorithms, checksumHeader } from '../../rgw/for-migration.ts'
-import { createBucket, ignoring, isRefusal, RemoteS3Error, type S3Request, UNSUPPORTED } from '../../s3/client/mod.ts'
+import {
+  confirmUpload,
+  createBucket,
+  ignoring,
+  isRefusal,
+  RemoteS3Error,
+  type S3Request,
+  type SentData,
+  UNSUPPORTED,
+} from '../../s3/client/mod.ts'
 import { xmlDocument } from '../../s3/xml/mod.ts'
 import { Refusal } from '../report.ts'
 import { areSameTags, stricterLock } from './attributes.ts'
@@ -188,10 +197,25 @@ export class RemoteTarget implements Target {
     const intent = { ...version, targetEtag: description.isEtagOfData && !description.headers[SSE] ? version.etag : '' }
     await ledger.intend(key, intent)
     const onUploadId = (uploadId: string): Promise<void> => ledger.intend(key, { ...intent, uploadId })
-    const assigned = await uploadVersion({ job, source, target: this, version, description, onUploadId, create })
+    const assigned = await uploadVersion({
+      ...{ job, source, target: this, version, description, onUploadId },
+      create: async (sendOnce, sent) => this.#confirmed(key, sent, await create(sendOnce)),
+    })
     await ledger.commit(key, { ...version, ...assigned })
     await this.#reportLosses(version, description, assigned)
     return true
+  }
+
+  /** @throws Refusal unless the target has the data that was sent. */
+  async #confirmed(key: string, sent: SentData, { targetId, targetEtag }: Assigned): Promise<Assigned> {
+    const { job, ledger } = this.#given
+    const receipt = { versionId: this.reader.withVersions ? targetId : undefined, etag: targetEtag }
+    const { etag, fault } = await confirmUpload(this.client, { bucket: this.bucket, key, signal: job.signal }, sent, receipt)
+    if (!fault) return { targetId, targetEtag: etag }
+    // With the intent, a later run could take the wrong object for the copy.
+    await ledger.dropIntent(key)
+    if (fault === 'missing') throw new Refusal('the target confirmed its copy, but does not have it; check the server and any proxy')
+    throw new Refusal('the target has stored other data than was sent; check the server, and delete that copy there')
   }
 
   async #createMarker(key: string): Promise<Assigned> {

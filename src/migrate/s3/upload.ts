@@ -1,9 +1,7 @@
 // Writes one version to a remote S3 server, with the original's part sizes, so that it gets the same ETag.
 import { createHash, hash } from 'node:crypto'
 import { type Lock, REDIRECT, standardHeaders } from '../../rgw/for-migration.ts'
-import { type CreatingRequest, type S3Client, type S3Request, sendVersion, textIn } from '../../s3/client/mod.ts'
-import { parseTrustedXml } from '../../s3/xml/mod.ts'
-import { unquoted } from './listing.ts'
+import { type CreatingRequest, etagIn, type S3Client, type S3Request, type SentData, sendVersion, unquoted } from '../../s3/client/mod.ts'
 import { type BucketReader, SSE } from './reader.ts'
 import type { Description, Job, S3Bucket, Version } from './types.ts'
 
@@ -45,8 +43,8 @@ interface Upload {
   readonly description: Description
   /** Is awaited before a multipart upload receives data. */
   onUploadId(uploadId: string): Promise<void>
-  /** Runs the request that creates the version, and repeats it if that is safe. */
-  create(sendOnce: () => Promise<Assigned>): Promise<Assigned>
+  /** Runs the request that creates the version, repeats it if that is safe, and confirms the result. */
+  create(sendOnce: () => Promise<Assigned>, sent: SentData): Promise<Assigned>
 }
 
 /** Returns the bytes [from, to) with their MD5, so that the target refuses damaged data. Unless it is the ETag, the bytes are read twice. */
@@ -61,9 +59,8 @@ async function payloadOf({ source, version, description }: Upload, from: number,
 }
 
 async function createOnce(client: S3Client, request: CreatingRequest): Promise<Assigned> {
-  const { headers, body } = await client.sendOnce(request)
-  const result = request.method === 'POST' && parseTrustedXml(Buffer.from(body.toString().trimStart()), 'CompleteMultipartUploadResult')
-  return { targetId: headers['x-amz-version-id'] || 'null', targetEtag: unquoted(result ? textIn(result, 'ETag') : headers['etag']) }
+  const response = await client.sendOnce(request)
+  return { targetId: response.headers['x-amz-version-id'] || 'null', targetEtag: unquoted(etagIn(response)) }
 }
 
 /** If a failed multipart upload cannot be aborted, the next run finds it in the ledger. */
@@ -76,6 +73,6 @@ export function uploadVersion(upload: Upload): Promise<Assigned> {
     partSizes: description.parts?.map((part) => part.size),
     payload: (from, to) => payloadOf(upload, from, to),
     onUploadId: (uploadId) => upload.onUploadId(uploadId),
-    create: (request) => upload.create(() => createOnce(target.client, request)),
+    create: (request, sent) => upload.create(() => createOnce(target.client, request), sent),
   })
 }

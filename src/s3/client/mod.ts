@@ -2,6 +2,7 @@
 
 export { bucketInHost, parseEndpointUrl } from './addresses.ts'
 export { type RetryPolicy, S3Client } from './client.ts'
+export { confirmUpload, type Receipt, type SentData, unquoted } from './confirm.ts'
 export { inheritedHeaders, repeatedHeaders } from './copied-headers.ts'
 export { createBucket } from './create-bucket.ts'
 export {
@@ -24,4 +25,4 @@ export { type ListedEntry, listObjects, listPages } from './listing.ts'
 export { readSetting, UNSUPPORTED } from './settings.ts'
 export { pathOf, presign, UNSIGNED_PAYLOAD } from './signer.ts'
 export type * from './types.ts'
-export { type CreatingRequest, evenPartSizes, sendVersion } from './upload.ts'
+export { type CreatingRequest, etagIn, evenPartSizes, sendVersion } from './upload.ts'

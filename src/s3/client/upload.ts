@@ -3,8 +3,9 @@ import { isInterruption, logFailure, processLog } from '../../base/mod.ts'
 import { xmlDocument } from '../xml/mod.ts'
 import { parseDocument } from './answers.ts'
 import type { S3Client } from './client.ts'
-import { textIn, wrongAnswer } from './errors.ts'
-import type { HeaderValues, S3Request } from './types.ts'
+import { type SentData, type SentPart, sentDataOf } from './confirm.ts'
+import { ignoring, textIn, wrongAnswer } from './errors.ts'
+import type { HeaderValues, S3Request, S3Response } from './types.ts'
 
 const PUT_BYTES_MAX = 5 * 2 ** 30
 /** With parts of this size, S3's largest object has fewer than 10,000 parts. */
@@ -30,9 +31,21 @@ interface VersionUpload<Result> {
   onUploadId?(uploadId: string): Promise<void>
   /** Receives the headers of the responses to the upload's beginning and to a part. It may throw to abort the upload. */
   checkPart?(begun: HeaderValues, part: HeaderValues): void
-  /** Sends the request. A repetition could create a second version, so the caller decides about retries. */
-  create(request: CreatingRequest): Promise<Result>
+  /**
+   * Sends the request. A repetition could create a second version, so the caller decides about retries.
+   * @param sent is for `confirmUpload`, and is valid if each payload has a Content-MD5.
+   */
+  create(request: CreatingRequest, sent: SentData): Promise<Result>
 }
+
+/** PutObject returns the ETag in a header, and CompleteMultipartUpload in a document. */
+export const etagIn = ({ headers, body }: S3Response<Buffer>): string | undefined =>
+  body.length === 0 ? headers['etag'] : parseDocument(Buffer.from(body.toString().trimStart()))?.one('ETag')?.text
+
+const partOf = (size: number, headers: HeaderValues = {}): SentPart => ({
+  size,
+  md5: Buffer.from(headers['content-md5'] ?? '', 'base64').toString('hex'),
+})
 
 /** Returns the sizes of the parts for an object that has none of its own, or undefined if one PUT can carry it. */
 export function evenPartSizes(size: number): number[] | undefined {
@@ -47,13 +60,15 @@ export async function sendVersion<Result>(client: S3Client, upload: VersionUploa
   const sizes = upload.partSizes ?? evenPartSizes(upload.size)
   if (!sizes) {
     const { body = '', headers } = await upload.payload(0, upload.size)
-    return upload.create({ ...withHeaders({ ...upload.headers, ...headers }), method: 'PUT', body })
+    const sent = sentDataOf([partOf(upload.size, headers)], false)
+    return upload.create({ ...withHeaders({ ...upload.headers, ...headers }), method: 'PUT', body }, sent)
   }
   const begun = await beginUpload(client, { ...withHeaders(upload.headers), method: 'POST', query: { uploads: '' } })
   const { uploadId } = begun
   try {
     await upload.onUploadId?.(uploadId)
     const Part: { PartNumber: number; ETag: string }[] = []
+    const parts: SentPart[] = []
     let from = 0
     for (const size of sizes) {
       const PartNumber = Part.length + 1
@@ -61,14 +76,17 @@ export async function sendVersion<Result>(client: S3Client, upload: VersionUploa
       const stored = await client.send({ ...withHeaders(headers), method: 'PUT', query: { uploadId, partNumber: `${PartNumber}` }, body })
       upload.checkPart?.(begun.headers, stored.headers)
       Part.push({ PartNumber, ETag: stored.headers['etag'] ?? parseDocument(stored.body)?.one('ETag')?.text ?? '' })
+      parts.push(partOf(size, headers))
       from += size
     }
-    return await upload.create({ ...target, method: 'POST', query: { uploadId }, body: xmlDocument('CompleteMultipartUpload', { Part }) })
+    const body = xmlDocument('CompleteMultipartUpload', { Part })
+    return await upload.create({ ...target, method: 'POST', query: { uploadId }, body }, sentDataOf(parts, true))
   } catch (error) {
     // If this fails too, the parts remain until a lifecycle rule or the caller removes them.
     if (!target.signal?.aborted)
       await client
         .send({ ...target, method: 'DELETE', query: { uploadId } })
+        .catch(ignoring('NoSuchUpload'))
         .catch(logFailure(processLog, 'cannot abort a multipart upload', isInterruption))
     throw error
   }

@@ -1,4 +1,5 @@
 // A migration checks what a source states: its checksums, its totals and its errors.
+import { hash } from 'node:crypto'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { readIdentities } from '../../../src/migrate/mod.ts'
@@ -205,4 +206,35 @@ test('an export of users is read as editors and Windows save it', () => {
   const withSuspended = (suspended: string) => readIdentities(Buffer.from(JSON.stringify({ user_id: 'a', suspended })))
   expect(withSuspended('1').users).toMatchObject([{ suspended: true }])
   expect(() => withSuspended('n/a')).toThrow('the field suspended is neither true nor false')
+})
+
+/** Migrates a bucket with one object to the remote server, whose answer to the upload is replaced. */
+async function pushWith(name: string, answerPut: (send: Parameters<Intercept>[1]) => ReturnType<Intercept>) {
+  await sites.here.s3(`PUT ${name}`)
+  await sites.here.s3(`PUT ${name}/key`, 'correct')
+  const intercept: Intercept = ({ method, target }, send) => (method === 'PUT' && target === `/${name}/key` ? answerPut(send) : send())
+  const again = () => run(sites, `s3://${name}`, `${SERVER}/${name}`)
+  return { first: await run(sites, `s3://${name}`, `${SERVER}/${name}`, { intercept }), again }
+}
+const confirmation = (etag: string) => answer(200, '', { etag: `"${etag}"`, 'x-amz-request-id': '1' })
+const MD5_OF_ALTERED = hash('md5', 'altered')
+
+test('a copy that the target confirms but does not store is left behind, and the next run copies it', async () => {
+  const { first, again } = await pushWith('unstored', async () => confirmation('encrypted'))
+  expect(first.left).toContainEqual(expect.stringContaining('confirmed its copy, but does not have it'))
+  expect((await again()).left).toEqual([])
+  expect(await sites.there.s3('GET unstored/key')).toBe('correct')
+})
+
+test('a copy with other data is left behind by every run', async () => {
+  const { first, again } = await pushWith('altered', () =>
+    sites.there.s3('PUT altered/key', 'altered').then(() => confirmation(MD5_OF_ALTERED)),
+  )
+  expect(first.left).toEqual([expect.stringMatching(/^altered\/key: the target has a different object/)])
+  expect((await again()).left).toHaveLength(1)
+})
+
+test('a right copy counts, although the response has a wrong ETag', async () => {
+  const { first, again } = await pushWith('misnamed', (send) => send().then(() => confirmation(MD5_OF_ALTERED)))
+  expect([first.left, (await again()).left]).toEqual([[], []])
 })

@@ -23,5 +23,6 @@ export const putReplica: OperationHandler = async (call) => {
     const effect = replica.removal ? 'marker-deleted' : 'deleted'
     noteObject(call.notes, { bucket: bucket.name, bucketId: bucket.id, key: call.key, versionId: replica.versionId, effect })
   }
-  return { status: 200, objectBytes: replica.size, headers: { 'x-amz-replication-status': 'REPLICA' }, body: new Uint8Array(0) }
+  const receipt = { 'x-amz-replication-status': 'REPLICA', ...(replica.hasData && { etag: `"${replica.etag}"` }) }
+  return { status: 200, objectBytes: replica.size, headers: receipt, body: new Uint8Array(0) }
 }

@@ -1,12 +1,15 @@
 // The destination bucket on a remote server: sends it requests, and reads its state with S3's ordinary operations.
 
 import {
+  confirmUpload,
   type HeaderValues,
   ignoring,
   listPages,
+  type Receipt,
   type S3Client,
   type S3Request,
   type S3Response,
+  type SentData,
   textIn,
   wrongAnswer,
 } from '../../../s3/client/mod.ts'
@@ -14,6 +17,7 @@ import { type XmlElement, type XmlNode, xmlDocument } from '../../http/xml/mod.t
 import { ownerHeader } from '../../workers/replication/remote.ts'
 import type { Destination } from '../../workers/replication/rules.ts'
 import { type DestinationReader, md5Header, type Stored } from './outgoing.ts'
+import { Refusal } from './refusals.ts'
 
 /** A listing by prefix continues with the longer keys, so a large page would mostly be wasted. */
 const PAGE = 50
@@ -51,6 +55,17 @@ export class RemoteBucket implements DestinationReader {
     if ('uploadId' in query || 'uploads' in query || 'x-amz-request-id' in response.headers || 'x-amz-version-id' in response.headers)
       return response
     throw wrongAnswer(this.client.describe(request), `returned status ${response.status} without a request ID`)
+  }
+
+  /**
+   * Throws unless the destination has the data that was sent. A wrong copy is not deleted, because a wrong response may name a good version.
+   * It is not sent again either, because each attempt could add another.
+   */
+  async confirm(key: string, sent: SentData, receipt: Receipt): Promise<void> {
+    const { fault } = await confirmUpload(this.client, this.target(key), sent, receipt)
+    const what = `the destination confirmed the version ${receipt.versionId}`
+    if (fault === 'missing') throw new Error(`${what} of ${key}, but does not have it; check the server and any proxy in front of it`)
+    if (fault) throw new Refusal(`${what}, but has other data in it; check the server, and delete that version there before you retry`)
   }
 
   /** Sets a sub-resource of a version, such as its tags. */

@@ -1,6 +1,6 @@
 // Sends versions to any S3 server with ordinary requests. The server assigns new version IDs.
 
-import { type CreatingRequest, type HeaderValues, ignoring, sendVersion } from '../../../s3/client/mod.ts'
+import { type CreatingRequest, etagIn, type HeaderValues, ignoring, type SentData, sendVersion } from '../../../s3/client/mod.ts'
 import type { Lock } from '../../storage/buckets/locks.ts'
 import { headersOf, type Outgoing, payloadOf, type Sender, SSE } from './outgoing.ts'
 import { Refusal } from './refusals.ts'
@@ -56,7 +56,7 @@ export class S3Sender implements Sender {
         // MinIO confirms the encryption only for the parts.
         if (isDowngraded(headers, begun) && isDowngraded(headers, part)) throw downgrade()
       },
-      create: (request) => this.#create(outgoing, request),
+      create: (request, sent) => this.#create(outgoing, request, sent),
     })
   }
 
@@ -89,14 +89,16 @@ export class S3Sender implements Sender {
   }
 
   /** @returns the ID of the new version. */
-  async #create(outgoing: Outgoing, { method, query = {}, headers: asked = {}, body }: CreatingRequest): Promise<string> {
+  async #create(outgoing: Outgoing, { method, query = {}, headers: asked = {}, body }: CreatingRequest, sent: SentData): Promise<string> {
     const { key } = outgoing
-    const { headers } = await this.reader.send(method, key, query, { ...asked, ...this.#replicaHeaders() }, body)
+    const response = await this.reader.send(method, key, query, { ...asked, ...this.#replicaHeaders() }, body)
+    const { headers } = response
     const versionId = idIn(outgoing, headers)
     if (isDowngraded(asked, headers)) {
       await this.reader.send('DELETE', key, { versionId }).catch(ignoring('AccessDenied'))
       throw downgrade()
     }
+    await this.reader.confirm(key, sent, { versionId: headers['x-amz-version-id'], etag: etagIn(response), headers })
     return versionId
   }
 

@@ -57,6 +57,10 @@ export function sepiolaSender(bucket: RemoteBucket, origin: string): Sender {
     })
     const { headers } = await bucket.send('PUT', key, { replication: '' }, { ...headersIn(outgoing), ...payload.headers }, payload.body)
     if (headers['x-amz-replication-status'] !== 'REPLICA') throw new Error(`${bucket.client.origin} did not respond as Sepiola does`)
+    if (!replica.hasData) return
+    // Release 0.2.0 returns no ETag, so each of its replicas is looked up.
+    const sent = { size: replica.size ?? 0, etag: replica.etag ?? '' }
+    await bucket.confirm(key, sent, { versionId: replica.versionId ?? '', etag: headers['etag'], headers })
   }
   const sender = senderOf(deliver, origin, bucket)
   let protocol: number | undefined
