@@ -4,7 +4,7 @@
 import { reportedElsewhere } from '../../base/mod.ts'
 import { type Owner, plainBucketName } from '../access/accounts.ts'
 import { errorOf, isServiceCall, paramsOf } from '../api/iam/call.ts'
-import { isForMinioAdmin, isWatch, mayBeForMinioAdmin } from '../api/minio/paths.ts'
+import { isForMinioAdmin, isForMinioMetrics, isWatch, mayBeForMinioAdmin } from '../api/minio/paths.ts'
 import { type Form, readForm } from '../api/post/form.ts'
 import { formUpload, isForm } from '../api/post/upload.ts'
 import { mayBeForAdminApi } from '../api/radosgw/paths.ts'
@@ -49,7 +49,7 @@ export interface GatewayOptions extends AuthenticatorOptions, PeerSettings {
 }
 
 /** A request with its operation and its authenticated sender. */
-type RoutedRequest = Route & Sender & Pick<S3Call, 'key' | 'query' | 'body'>
+type RoutedRequest = Route & Sender & Pick<S3Call, 'key' | 'query' | 'body'> & { readonly routedAs?: 'PUT' }
 
 /** For whom a call acts, in which bucket, and from where. */
 type Placed = Pick<S3Call, 'owner' | 'bucket'> & Pick<CallAccess, 'peer'>
@@ -77,6 +77,8 @@ export class Gateway implements Handler {
     const elsewhere = mayBeForAnotherApi(request) && (await this.#serveAnotherApi(request, { ...wire, peer }))
     if (elsewhere) return elsewhere
     note(wire, request, site)
+    if (isForMinioMetrics(request))
+      throw new S3Error('InvalidRequest', "MinIO's metrics are not served. Scrape /metrics on the port of the dashboard instead.")
     if (wire.method === 'OPTIONS') return quick(Promise.resolve(preflight(await this.#corsCall(request))))
     // A form names its sender in its body, so its CORS rules are known later.
     const form = site === undefined && isForm(request) ? { fields: NO_FIELDS } : undefined
@@ -181,14 +183,14 @@ export class Gateway implements Handler {
     }
   }
 
-  async #perform({ run, reservedBytes }: Route, call: S3Call, wire: WireRequest, protocol: string): Promise<S3Response> {
+  async #perform({ run, reservedBytes, routedAs }: RoutedRequest, call: S3Call, wire: WireRequest, protocol: string): Promise<S3Response> {
     const { store, faults } = this.#options
     const { access } = call
     try {
       if (reservedBytes > 0) await call.memory.reserve(reservedBytes)
       const answer = faults.isIdle
         ? decided(call, await run(call))
-        : await faults.answer(faultyCallOf(call), async () => decided(call, await run(call)))
+        : await faults.answer(faultyCallOf(call, routedAs), async () => decided(call, await run(call)))
       if (reservedBytes > 0) call.memory.release(reservedBytes)
       if (access.bucket && isCharged(call, access.bucket)) wire.addHeaders({ 'x-amz-request-charged': 'requester' })
       logCall(call, protocol, answer)
@@ -250,7 +252,7 @@ export class Gateway implements Handler {
     )
     const query = new Query([])
     const { run, ...how } = route('PUT', request.bucket, key, query, headers)
-    return { ...how, ...sender, headers, key, query, body, run: async (call) => answer(await run(await withTags(call))) }
+    return { ...how, ...sender, headers, key, query, body, routedAs: 'PUT', run: async (call) => answer(await run(await withTags(call))) }
   }
 
   async #corsCall(request: ParsedRequest, fields?: FormFields): Promise<CorsCall> {
@@ -313,8 +315,9 @@ function decided({ access }: S3Call, answer: S3Response): S3Response {
   return answer
 }
 
-function faultyCallOf({ id, method, rawPath, bucket, key, query, headers, notes }: S3Call): FaultyCall {
-  return { id, method, rawPath, bucket, key, notes, operation: operationName(method, bucket, key, query, headers) }
+/** @param routedAs the method that has selected the operation, if that is not the request's own. */
+function faultyCallOf({ id, method, rawPath, bucket, key, query, headers, notes }: S3Call, routedAs: string = method): FaultyCall {
+  return { id, method, rawPath, bucket, key, notes, operation: operationName(routedAs, bucket, key, query, headers) }
 }
 
 /** Records the operation before authentication, so that rejected requests are counted under their operation too. */

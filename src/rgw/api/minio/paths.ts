@@ -1,6 +1,6 @@
 // MinIO's paths: distinguishes its admin API from requests for a bucket named minio, and recognises requests to watch events. This is the
 // only file of the folder that a gateway loads at startup.
-import { bucketOfHost, type ParsedRequest, type Query } from '../../http/request.ts'
+import { bucketOfHost, claimsSignature, type ParsedRequest, type Query } from '../../http/request.ts'
 import type { Authenticator, AuthenticatorOptions } from '../../service/callers/authenticator.ts'
 import { isForOwnBucket } from '../../service/callers/system-routes.ts'
 
@@ -20,5 +20,12 @@ export async function isForMinioAdmin(
   if (isFromMadmin(headers) || (headers.get('authorization') ?? '').includes('//s3/aws4_request')) return true
   return !(await isForOwnBucket(store, authenticator, request))
 }
+
+/** A Prometheus that still asks for MinIO's metrics must not get an object of a bucket named minio, which any user can create. */
+export const isForMinioMetrics = (request: ParsedRequest): boolean =>
+  request.bucket === 'minio' &&
+  /^\/minio\/(?:v2\/metrics|metrics\/v3|prometheus\/metrics)(?:\/|$)/.test(request.rawPath) &&
+  request.method === 'GET' &&
+  !claimsSignature(request)
 
 export const isWatch = (method: string, key: string, query: Query): boolean => key === '' && method === 'GET' && query.has('events')

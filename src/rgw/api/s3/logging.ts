@@ -85,6 +85,7 @@ export const putBucketLogging: Operation = {
 }
 
 export const flushBucketLogging: Operation = {
+  name: 'PostBucketLogging',
   request: 'POST /bucket?logging',
   action: 's3:PutBucketLogging',
   async run(call) {

@@ -73,3 +73,17 @@ test.each([
 ] as const)('%j is refused', (fault, why) => {
   expect(() => checkFault(fault)).toThrow(why)
 })
+
+test('a fault on PutObject hits the upload of a form, and no other POST', async () => {
+  const post = async (query: string, body?: FormData) =>
+    (await fetch(`${fixture.rgw.endpoint}/${Bucket}${query}`, { method: 'POST', body })).status
+  const form = new FormData()
+  form.set('key', 'from-form')
+  form.set('file', new Blob(['x']))
+  inject({ on: 'PutObject photos/from-*', status: 503 })
+  expect(await post('', form)).toBe(503)
+  inject({ on: 'PutObject', status: 503 })
+  expect(await post('?logging')).toBe(403)
+  inject({ on: 'PostBucketLogging', status: 503 })
+  expect(await post('?logging')).toBe(503)
+})

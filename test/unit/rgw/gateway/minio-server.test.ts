@@ -71,6 +71,15 @@ describe('the health routes', () => {
   })
 })
 
+test.each(['v2/metrics/cluster', 'metrics/v3', 'prometheus/metrics'])("a bucket named minio cannot answer for MinIO's %s", async (Key) => {
+  const Bucket = 'minio'
+  await fixture.s3.createBucket({ Bucket })
+  await fixture.s3.putObject({ Bucket, Key, Body: 'minio_cluster_health_status 1', ACL: 'public-read' })
+  const response = await fetch(`${fixture.rgw.endpoint}/${Bucket}/${Key}`)
+  expect([response.status, await response.text()]).toEqual([400, expect.stringContaining('Scrape /metrics')])
+  expect(await (await fixture.s3.getObject({ Bucket, Key })).Body?.transformToString()).toContain('health_status')
+})
+
 test.each([
   ['private', 403, 403],
   ['download', 200, 403],

@@ -39,7 +39,7 @@ test('every operation has one row, except the operations that no SDK can call su
     'GET /?replication',
     'GetObjectTorrent',
     'GetUsage',
-    'POST /bucket?logging',
+    'PostBucketLogging',
     'ReplicateObject',
   ]
   expect(routed.map(({ name, request }) => name ?? request).sort()).toEqual([...Object.keys(operationRows), ...withoutRow].sort())
