@@ -65,6 +65,15 @@ describe('the command', () => {
     expect(await contentsOf('pasted')).toEqual({ [`${prefix}b`]: 'late' })
   })
 
+  test('prints a command that works in any folder, and says what a restore cannot know', async () => {
+    const at = new Date(await versionedBucket('elsewhere', ['a'])).toISOString()
+    await remove('elsewhere', ['a'])
+    const preview = await sepiola(['--dir', 'data', 'bucket', 'restore', '--bucket', 'elsewhere', '--at', at], { cwd: folder })
+    const restored = await paste(preview.stdout)
+    expect(await contentsOf('elsewhere')).toEqual({ a: 'old' })
+    for (const { stderr } of [preview, restored]) expect(stderr).toContain('cannot see versions that were removed for good')
+  })
+
   test("lists and previews as JSON, also with the caller's own key", async () => {
     const at = new Date(await versionedBucket('json', ['a', 'ab'])).toISOString()
     await put('json', ['a', 'ab', 'c'], 'newer')
@@ -154,7 +163,7 @@ describe.skipIf(!hasChromium)('the console', () => {
     await tab.page.route(/confirm=/, (route) => route.fetch().then(() => route.abort()), { times: 1 })
     await press('Restore')
     await press('Continue the restore')
-    await dialog().getByText('The restore is complete.').waitFor()
+    await dialog().getByText('All listed files have been restored.').waitFor()
     await press('Done')
     expect((await s3.listObjectVersions({ Bucket: 'single' })).Versions?.map(({ Key }) => Key)).toEqual(['key', 'key', 'key2'])
   })

@@ -22,6 +22,8 @@ export const WARNINGS: Readonly<Record<Warning, string>> = {
   unknownRules: 'this key may not read the lifecycle rules, so it cannot tell whether old versions have expired',
   suspended: 'versioning is suspended; enable it before you restore',
 }
+/** No history shows whether these apply, so every preview and result states them. */
+export const LIMITS = 'a restore cannot see versions that were removed for good, and does not restore ACLs or locks'
 const PLANNED: Partial<Record<Outcome, string>> = { returned: 'return', changed: 'change', removed: 'remove' }
 
 const because = (reason: string | undefined): string => (reason ? `  (${printable(reason)})` : '')

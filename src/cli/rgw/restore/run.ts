@@ -1,5 +1,5 @@
 // Runs `sepiola bucket restore`: lists an earlier state, previews its restore, or restores it.
-import { dirname } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { assertRunning, readLayout, s3Access } from '../../../../cluster/mod.ts'
 import { processLog } from '../../../base/mod.ts'
 import { shellWord } from '../../../base/text/shell-word.ts'
@@ -26,7 +26,7 @@ import { type CliIo, UsageError } from '../../common/io.ts'
 import { pastTimeOf } from '../../common/past-time.ts'
 import { REMOTE_FLAGS, remoteServer } from '../../common/remote-server.ts'
 import type { RestoreFlags } from './flags.ts'
-import { countsLine, KeyPrinter, pastLine, resultLine, WARNINGS } from './output.ts'
+import { countsLine, KeyPrinter, LIMITS, pastLine, resultLine, WARNINGS } from './output.ts'
 
 const EXCLUSIVE = [
   ['prefix', 'object'],
@@ -60,7 +60,7 @@ async function openClient(flags: RestoreFlags, { globals: { dir }, io }: Session
 
 /** Returns this command with other values for some flags. */
 function commandWith(flags: RestoreFlags, { globals }: Session, changed: Readonly<Record<string, string | undefined>>): string {
-  const folder = isOfServer(globals.dir) ? dirname(globals.dir) : globals.dir
+  const folder = resolve(isOfServer(globals.dir) ? dirname(globals.dir) : globals.dir)
   const all = Object.entries({ dir: flags.endpoint === undefined ? folder : undefined, ...flags, ...changed })
   const words = all.flatMap(([name, value]) => {
     if (typeof value !== 'string') return value ? [`--${name}`] : []
@@ -100,6 +100,7 @@ async function previewOrRestore(access: BucketAccess, root: Root, atMs: number, 
   const fields = { at, counts, bytes, warnings, previewId, undoAt }
   printer.end(fields, lines)
   for (const warning of warnings) io.err(`warning: ${WARNINGS[warning]}`)
+  io.err(`note: ${LIMITS}`)
   return isPartial ? PARTIAL : 0
 }
 

@@ -112,6 +112,7 @@ function Preview(props: { scope: Scope; options: Query; choices: Choices; choose
         />
       )}
       {summary && <output class="muted">{hasChanges ? restoreText.onlyAdds(formatBytes(summary.bytes)) : restoreText.nothing}</output>}
+      {summary && <p class="muted">{restoreText.limits}</p>}
       {summary && hasChanges && !summary.warnings.includes('suspended') && (
         <div class="row">
           <button type="button" class="primary" onClick={() => props.onConfirm(summary.previewId)}>
