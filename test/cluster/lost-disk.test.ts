@@ -233,4 +233,19 @@ test("a release's backups, default buckets, another root key and early clients; 
   rmSync(at('backups', 'packs'), { recursive: true })
   expect((await other.attempt('backup', 'verify', ...place)).code).toBe(1)
   expect(await other.ok('backup', 'status')).toContain('DAMAGED: packs/')
+  const withoutServer = await commandsOf('absent').attempt('backup', 'verify', ...place)
+  expect(withoutServer.stderr).toContain("'sepiola backup status' will not show this damage: there is no server or cluster in")
+})
+
+test.each([
+  ['an empty mount point', 'mounted', 'it is on the same file system as the data'],
+  ['a missing mount point', 'absent', 'absent does not exist'],
+])('the first start warns if the backup folder is below %s', async (_name, point, reason) => {
+  mkdirSync(at('mounted'))
+  const inHalfADay = new Date(Date.now() + 12 * 3_600_000).toISOString().slice(11, 16)
+  await using server = await runServer(
+    at('data'),
+    scheduled({ SEPIOLA_BACKUP_TARGET: at(point, 'backups'), SEPIOLA_BACKUP_AT: inHalfADay }),
+  )
+  await eventually(() => expect(server.errors()).toContain(`${reason}; if it belongs on another disk, mount that disk`))
 })

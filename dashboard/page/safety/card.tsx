@@ -107,8 +107,9 @@ function ofScrubs({ scrubs: { latestMs, completeMs, isRunning, errors } }: Safet
   }
 }
 
-const problemsOf = ({ state, error, latest, schedule }: BackupStatus): string[] => [
+const problemsOf = ({ state, error, damage, latest, schedule }: BackupStatus): string[] => [
   ...(state === 'failed' ? [text.failed(error ?? '')] : []),
+  ...(damage ? [text.damagedBackup(damage)] : []),
   ...(latest?.lacking ? [text.incomplete] : []),
   ...(schedule?.problems.map(({ message }) => message) ?? []),
 ]

@@ -148,11 +148,15 @@ const verify = backupCommand({
     const intact = `no damage found in ${bytesText(bytes)}${backups.length === 0 ? ', but the repository contains no finished backup' : ''}`
     print(io, { ok, ...report }, lines([...problems, ...verdicts, ok ? intact : advice]))
     // The command needs no cluster. If there is one, its `backup status` shows the result.
-    if (flags['as-of'] === undefined && (globals.mon !== undefined || holdsCluster(globals.dir))) {
+    if (flags['as-of'] === undefined) {
       const damage = damageIn(flags.repair ? { backups, problems: [] } : report)
-      await connect()
-        .then((rados) => recordDamage(rados, repositoryId, damage))
-        .catch(({ message }: Error) => damage && io.err(`note: 'sepiola backup status' will not show this damage: ${message}`))
+      const unrecorded = (why: string) => damage && io.err(`note: 'sepiola backup status' will not show this damage: ${why}`)
+      if (globals.mon === undefined && !holdsCluster(globals.dir))
+        unrecorded(`there is no server or cluster in ${globals.dir}; to record the damage, repeat the command with --dir`)
+      else
+        await connect()
+          .then((rados) => recordDamage(rados, repositoryId, damage))
+          .catch(({ message }: Error) => unrecorded(message))
     }
     return ok ? 0 : FAILED
   },

@@ -1,6 +1,6 @@
 // Checks the files and the folder of a backup schedule, on the machine that runs it.
 import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path'
+import { basename, dirname, isAbsolute, join, parse, relative, resolve } from 'node:path'
 import { placeholderWarnings, textOf } from '../../base/mod.ts'
 import { daemonsOf, hasCluster, paths, readLayout } from '../../datadir/layout.ts'
 import { isOfServer } from '../../datadir/server-folder.ts'
@@ -42,6 +42,16 @@ export function passphraseIn(content: Uint8Array, file: string): string {
   const [passphrase] = textOf(content).split('\n')
   if (!passphrase) throw new UsageError(`the first line of ${file} is empty; it must be the passphrase`)
   return passphrase
+}
+
+const deviceOf = (path: string): number => (existsSync(path) || dirname(path) === path ? statSync(path).dev : deviceOf(dirname(path)))
+
+/** The empty mount point of a missing disk looks like a new folder. @returns why a folder may lack its disk, if there is a sign of that. */
+export function whyUnmounted(folder: string, dataDir: string): string | undefined {
+  if (!existsSync(dirname(folder))) return `${dirname(folder)} does not exist`
+  const device = deviceOf(folder)
+  if (device === deviceOf(resolve(dataDir))) return 'it is on the same file system as the data'
+  return device === deviceOf(parse(resolve(dataDir)).root) ? "it is on the system's own file system" : undefined
 }
 
 /** It does not touch the target, whose disk or server may be missing for a while. @returns warnings. @throws UsageError. */

@@ -18,7 +18,7 @@ import { counted, printable, table } from '../common/text.ts'
 import { backupCommand, KEEP_FLAGS, lines, print, timeText } from './command.ts'
 import { history } from './history.ts'
 import { recordOtherStores } from './other-stores.ts'
-import { checkPlaces } from './places.ts'
+import { checkPlaces, whyUnmounted } from './places.ts'
 import { checkRepository, missingRepository, scheduleFlags } from './repository.ts'
 
 /** The releases of earlier formats have no schedules. */
@@ -149,6 +149,11 @@ const check = backupCommand({
     }
     const backups = (await checkRepository(target, scheduleFlags(row.settings), io)) ?? []
     const messages = await recordOtherStores(rados, row, globals.dir, await predecessorsOf(rados, backups))
+    const why = messages.length === 0 && !isUrl(target) ? whyUnmounted(target, globals.dir) : undefined
+    if (why)
+      io.err(
+        `warning: the backup folder ${printable(target)} may lack its disk, because ${why}; if it belongs on another disk, mount that disk`,
+      )
     const usual = `${printable(target)} holds ${counted(backups.length, 'backup')}, and none is waiting for a restore`
     print(io, { name, other_stores: messages }, lines(messages.length > 0 ? messages : [usual]))
     return 0

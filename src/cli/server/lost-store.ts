@@ -25,20 +25,22 @@ async function storedSchedule(rados: Rados, settings: ScheduleSettings, signal: 
   return undefined
 }
 
-async function checkTarget(dir: string, signal: AbortSignal): Promise<void> {
+/** @returns the warnings of the check. */
+async function checkTarget(dir: string, signal: AbortSignal): Promise<string[]> {
   const child = startLikeJob(['backup', 'schedule', 'check', SERVER_SCHEDULE], dir)
   let errors = ''
   child.stderr?.on('data', (text) => (errors += text))
   const [code] = await once(child, 'close', { signal }).finally(() => child.kill('SIGKILL'))
   if (code !== 0) throw new Error(errors.trim().replace(/^sepiola: /, ''))
+  return errors.split('\n').flatMap((line) => /^warning: (.+)/.exec(line)?.[1] ?? [])
 }
 
 async function messagesOf(rados: Rados, dir: string, settings: ScheduleSettings, signal: AbortSignal): Promise<string[]> {
   const stored = await storedSchedule(rados, settings, signal)
   // Each backup looks for other stores.
-  if (stored && !stored.latest) await checkTarget(dir, signal)
+  const warnings = stored && !stored.latest ? await checkTarget(dir, signal) : []
   const row = (await waitingSchedules(rados)).find(({ name }) => name === SERVER_SCHEDULE)
-  return row?.problems.flatMap(({ kind, message }) => (kind === 'unrestored' ? message : [])) ?? []
+  return [...warnings, ...(row?.problems.flatMap(({ kind, message }) => (kind === 'unrestored' ? message : [])) ?? [])]
 }
 
 /** It never rejects. */
