@@ -13,7 +13,7 @@ const READ_ACTIONS = [
   'GetObjectVersionTagging',
   'GetBucketVersioning',
 ]
-/** Without DeleteObjectVersion, the key cannot destroy the history of a versioned bucket. */
+/** Without DeleteObjectVersion, a key cannot destroy the history of a versioned bucket, unless its policy has MinIO's dialect. */
 const WRITE_ACTIONS = [
   'PutObject',
   'DeleteObject',
@@ -30,12 +30,19 @@ const HISTORY_ACTIONS = ['GetBucketLogging', 'GetLifecycleConfiguration']
  * Returns a policy for the objects of one or more buckets, which can change none of their settings.
  * @param buckets must be valid S3 bucket names, which cannot contain a wildcard or a variable.
  */
-export function policyForBucket(buckets: string | readonly string[], access: KeyAccess, { seesHistory = false } = {}): object {
+export function policyForBucket(buckets: string | readonly string[], access: KeyAccess, { seesHistory = false } = {}) {
   const Action = [...READ_ACTIONS, ...(access === 'read-only' ? [] : WRITE_ACTIONS), ...(seesHistory ? HISTORY_ACTIONS : [])].map(
     (name) => `s3:${name}`,
   )
   const Resource = [buckets].flat().flatMap((bucket) => [`arn:aws:s3:::${bucket}`, `arn:aws:s3:::${bucket}/*`])
   return { Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action, Resource }] }
+}
+
+/** Returns the sample of a named policy. Such a policy has MinIO's dialect, in which DeleteObject covers versions unless they are denied. */
+export function samplePolicy(bucket: string): object {
+  const policy = policyForBucket(bucket, 'read-write')
+  const keepVersions = { Effect: 'Deny', Action: 's3:DeleteObjectVersion', Resource: `arn:aws:s3:::${bucket}/*` }
+  return { ...policy, Statement: [...policy.Statement, keepVersions] }
 }
 
 const PUBLIC_ACTIONS = {

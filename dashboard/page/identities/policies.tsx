@@ -1,5 +1,5 @@
 // The policies view: each named policy with its document, and the users and groups that have it. #/policies?name=NAME
-import { placeholderIn, policyForBucket } from '../../contract/policies.ts'
+import { placeholderIn, samplePolicy } from '../../contract/policies.ts'
 import { settingsText } from '../browse/buckets/settings-texts.ts'
 import { Badge, Card, Facts, go, Loaded } from '../kit/mod.ts'
 import { SelectionCards } from '../manage/selection.tsx'
@@ -7,7 +7,7 @@ import { change, savedPolicy, step, useRead } from './calls.ts'
 import { Change, chosenName, NameLinks, NameList } from './parts.tsx'
 import { text } from './texts.ts'
 
-const SAMPLE = policyForBucket('BUCKET', 'read-write')
+const SAMPLE = samplePolicy('BUCKET')
 
 const pretty = (document: object): string => JSON.stringify(document, null, 2)
 function problemWith(document: string): string | undefined {

@@ -6,7 +6,7 @@ import { S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { NewKey } from '../../../dashboard/contract/access-keys.ts'
 import type { BucketEntry, Page } from '../../../dashboard/contract/browse.ts'
-import { policyForBucket, sampleStatements } from '../../../dashboard/contract/policies.ts'
+import { policyForBucket, samplePolicy, sampleStatements } from '../../../dashboard/contract/policies.ts'
 import type { SignOnAttempt } from '../../../dashboard/contract/session.ts'
 import { Cluster } from '../../../src/entry/library.ts'
 import { publicPolicy } from '../../../src/rgw/gateway/initial-records.ts'
@@ -209,7 +209,8 @@ test('the manual prints no policy that this file does not test', () => {
 
 describe.each(Object.entries(holders))('%s', (_name, holderOf) => {
   test.each<[string, object, string, Right[]]>([
-    ["the console's sample", policyForBucket('photos', 'read-write'), 'photos', AS_IN_MINIO],
+    ["the console's sample", samplePolicy('photos'), 'photos', READ_WRITE],
+    ['the policy of a user for chosen buckets', policyForBucket('photos', 'read-write'), 'photos', AS_IN_MINIO],
     ['the policy for one bucket', manual.reports, 'reports', EVERYTHING],
     ["the setup file's uploader", manual.uploader, 'uploads', AS_IN_MINIO.filter((right) => right !== 'listUploads')],
   ])('with %s', async (_policy, document, bucket, allowed) => expectRights(await holderOf(document), bucket, allowed))

@@ -1,5 +1,5 @@
 // The form that creates a bucket, with its versioning, object lock and quota.
-import { go, request, type Step, session, texts } from '../../kit/mod.ts'
+import { go, Notice, request, type Step, session, texts } from '../../kit/mod.ts'
 import { FormButton, type Values } from '../../manage/form.tsx'
 import { quotaCommands } from '../../manage/quota.tsx'
 import { changed } from '../item.ts'
@@ -14,7 +14,7 @@ const text = texts(
     lock: 'Lock objects against deletion (object lock)',
     lockHint: 'This turns versioning on permanently.',
     days: 'Lock each new version for (days)',
-    daysHint: 'If this is empty, only the versions for which a client requests a lock are locked.',
+    noDays: 'Without a number of days, uploads are not locked and can be deleted, unless the client requests a lock for them.',
     mode: 'Who can remove a lock early',
     modes: { GOVERNANCE: 'Privileged users (governance)', COMPLIANCE: 'Nobody, not even root (compliance)' },
     quota: 'Quota',
@@ -33,7 +33,7 @@ const text = texts(
     lock: '锁定对象以防删除（对象锁定）',
     lockHint: '这会永久启用版本控制。',
     days: '每个新版本的锁定天数',
-    daysHint: '留空则只锁定客户端要求锁定的版本。',
+    noDays: '未填写天数时，上传的对象不会被锁定，可以被删除，除非客户端要求锁定。',
     mode: '谁可以提前解除锁定',
     modes: { GOVERNANCE: '拥有绕过权限的用户（监管模式）', COMPLIANCE: '任何人都不能，包括根用户（合规模式）' },
     quota: '配额',
@@ -83,7 +83,7 @@ export const NewBucket = () => (
       bucket: { label: text.name, hint: s3Text.nameRule, pattern: '[a-z0-9][a-z0-9.\\-]{1,61}[a-z0-9]' },
       versioning: { label: text.versioning, hint: text.versioningHint, isFlag: true },
       lock: { label: text.lock, hint: text.lockHint, isFlag: true },
-      days: { label: text.days, hint: text.daysHint, range: [1, LOCK_DAYS_MAX], isOptional: true, isShown: ({ lock }) => lock !== '' },
+      days: { label: text.days, range: [1, LOCK_DAYS_MAX], isOptional: true, isShown: ({ lock }) => lock !== '' },
       mode: { label: text.mode, first: 'GOVERNANCE', choices: text.modes, isShown: ({ lock, days }) => lock !== '' && days !== '' },
       quota: {
         label: text.quota,
@@ -93,6 +93,7 @@ export const NewBucket = () => (
         isShown: () => !session.value?.s3User,
       },
     }}
+    summary={({ lock, days }) => lock !== '' && days === '' && <Notice tone="warn">{text.noDays}</Notice>}
     commands={stepsOf}
     onDone={({ bucket }) => go('buckets', { bucket })}
   />

@@ -20,9 +20,10 @@ export function usePublicMarks(names: readonly string[]): (name: string) => Publ
 }
 
 export function sentencesOf(access: PublicAccess): string {
-  if (!isPublic(access)) return access.heedsObjectAcls ? text.privateButAcls : text.private
+  if (!isPublic(access)) return access.heedsObjectAcls ? `${text.closed} ${text.objectAcls}` : text.private
   const can = RIGHTS.flatMap((right) => (access[right] === 'none' ? [] : text.can[right][access[right]])).join(' ') || text.readsDetails
-  return access.openedBy ? `${can} ${text.openedBy(access.openedBy)}` : can
+  if (access.openedBy) return `${can} ${text.openedBy(access.openedBy)}`
+  return access.heedsObjectAcls && access.read !== 'all' ? `${can} ${text.objectAcls}` : can
 }
 
 function labelOf(access: PublicAccess): string {
