@@ -71,7 +71,7 @@ describe('the command', () => {
     const preview = await sepiola(['--dir', 'data', 'bucket', 'restore', '--bucket', 'elsewhere', '--at', at], { cwd: folder })
     const restored = await paste(preview.stdout)
     expect(await contentsOf('elsewhere')).toEqual({ a: 'old' })
-    for (const { stderr } of [preview, restored]) expect(stderr).toContain('cannot see versions that were removed for good')
+    for (const { stdout } of [preview, restored]) expect(stdout).toContain('cannot see versions that were removed for good')
   })
 
   test("lists and previews as JSON, also with the caller's own key", async () => {

@@ -92,6 +92,7 @@ async function previewOrRestore(access: BucketAccess, root: Root, atMs: number, 
   const isPartial = !isPreview && PROBLEMS.some((problem) => counts[problem] > 0)
   const lines = [
     `${isPreview ? 'preview of' : isPartial ? 'incomplete restore to' : 'restored to'} ${at}: ${countsLine(summary, isPreview)}`,
+    `note: ${LIMITS}`,
   ]
   if (isPreview && counts.uncertain > 0) lines.push('to restore the uncertain keys from the versions that remain, add --include-uncertain')
   if (isPreview && CHANGES.some((change) => counts[change] > 0))
@@ -100,7 +101,6 @@ async function previewOrRestore(access: BucketAccess, root: Root, atMs: number, 
   const fields = { at, counts, bytes, warnings, previewId, undoAt }
   printer.end(fields, lines)
   for (const warning of warnings) io.err(`warning: ${WARNINGS[warning]}`)
-  io.err(`note: ${LIMITS}`)
   return isPartial ? PARTIAL : 0
 }
 

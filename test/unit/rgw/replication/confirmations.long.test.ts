@@ -97,7 +97,7 @@ test.each(['atad', 'longer data'])('a version fails if the server has stored %j 
   expect(methods.filter((method) => method !== 'HEAD' && method !== 'GET')).toEqual(['PUT'])
 })
 
-test.each([
+test.each<{ headers: HeaderValues; requests: string[] }>([
   { headers: { etag: OTHER_MD5, [SSE]: 'aws:kms' }, requests: ['PUT', 'HEAD'] },
   { headers: { etag: OTHER_MD5 }, requests: ['PUT', 'HEAD', 'GET'] },
 ])('a server whose ETags are no MD5s gets its replica once ($headers)', async ({ headers, requests }) => {
