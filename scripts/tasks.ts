@@ -103,7 +103,7 @@ const tool: Group = {
     boards: onBuild("runs the queries of Ceph's Grafana dashboards against Prometheus", 'test/bench/dashboard/boards.ts'),
     lab: task('serves the laboratory, and rebuilds it after each change', 'node scripts/lab.ts'),
     'lab-traces': onBuild('checks that Chromium and Node run each seed identically', 'test/browser/lab-traces.ts'),
-    pictures: onBuild("takes the screenshots of the README and the manual, or only the named ones", 'scripts/pictures.ts'),
+    pictures: onBuild('takes the screenshots of the README and the manual, or only the named ones', 'scripts/pictures.ts'),
   },
 }
 
