@@ -193,9 +193,10 @@ describe.each([
     return must(node, [outfile], folder)
   }
 
-  test('loads a client without the files of the package', async () => {
-    expect(await runBundled("import { Rados } from 'sepiola/librados'\nconsole.log(typeof Rados.connect)", dir)).toBe('function\n')
-  })
+  test.each(["import { Rados } from 'sepiola/librados'", "const { Rados } = require('sepiola/librados')"])(
+    'loads a client without the files of the package: %s',
+    async (load) => expect(await runBundled(`${load}\nconsole.log(typeof Rados.connect)`, dir)).toBe('function\n'),
+  )
 
   test.each(['inline', 'processes'])("starts a cluster with the package's dependencies and dashboard, in the mode %s", async (mode) => {
     const program = `import { Cluster } from 'sepiola'
