@@ -5,6 +5,7 @@ export interface PlainVersion {
   readonly id: string
   /** Undefined for a delete marker. */
   readonly md5: string | undefined
+  readonly etag: string
   readonly mtimeMs: number
   tag: string
 }
@@ -35,10 +36,10 @@ export class PlainS3 {
     if (query.has('versioning')) return VERSIONING
     if (query.has('versions')) return this.#list(query.get('prefix') ?? '')
     const versions = this.keys.get(key) ?? []
-    const add = (md5: string | undefined, tag: string): PlainAnswer => {
+    const add = (md5: string | undefined, tag: string, etag = `"${md5}"`): PlainAnswer => {
       const id = `v${++this.#ids}`
-      this.keys.set(key, [...versions, { id, md5, tag, mtimeMs: this.#now() }])
-      return { status: 200, headers: { 'x-amz-version-id': id, etag: `"${md5}"` } }
+      this.keys.set(key, [...versions, { id, md5, etag, tag, mtimeMs: this.#now() }])
+      return { status: 200, headers: { 'x-amz-version-id': id, etag } }
     }
     const tag = headers['x-amz-tagging']?.slice('t='.length) ?? ''
     if (query.has('uploads')) {
@@ -46,16 +47,17 @@ export class PlainS3 {
       return documentAnswer('InitiateMultipartUploadResult', `<UploadId>u${this.#ids}</UploadId>`)
     }
     const upload = this.#uploads.get(query.get('uploadId') ?? '')
+    if (upload && method === 'POST') {
+      const etag = `"${md5Of(Buffer.from(upload.md5 ?? '', 'hex'))}-1"`
+      return { ...documentAnswer('CompleteMultipartUploadResult', `<ETag>${etag}</ETag>`), ...add(upload.md5, upload.tag, etag) }
+    }
     if (upload && method === 'PUT') upload.md5 = md5Of(body)
-    if (upload)
-      return method === 'POST'
-        ? { ...documentAnswer('CompleteMultipartUploadResult', ''), ...add(upload.md5, upload.tag) }
-        : { status: 200, headers: { etag: `"${upload.md5}"` } }
+    if (upload) return { status: 200, headers: { etag: `"${upload.md5}"` } }
     if (query.has('versionId')) return this.#onVersion(method, key, query.get('versionId'), body)
     if (method === 'PUT' || method === 'DELETE') return add(method === 'PUT' ? md5Of(body) : undefined, tag)
     const current = versions.at(-1)
     if (!current?.md5) return s3Failure(404, 'NoSuchKey')
-    return { status: 200, headers: { 'x-amz-version-id': current.id, etag: `"${current.md5}"`, 'content-type': 'binary/octet-stream' } }
+    return { status: 200, headers: { 'x-amz-version-id': current.id, etag: current.etag, 'content-type': 'binary/octet-stream' } }
   }
 
   #onVersion(method: string, key: string, id: string | null, body: Uint8Array): PlainAnswer {
@@ -70,6 +72,7 @@ export class PlainS3 {
     }
     if (!version) return s3Failure(404, 'NoSuchVersion')
     if (version.md5 === undefined) return s3Failure(405, 'MethodNotAllowed')
+    if (method === 'HEAD') return { status: 200, headers: { 'x-amz-version-id': version.id, etag: version.etag } }
     version.tag = /<Value>(\w*)</.exec(Buffer.from(body).toString())?.[1] ?? ''
     return { status: 200 }
   }

@@ -1,7 +1,8 @@
 // The `replication` workload. Gateways write, tag and delete the same keys of a bucket that replicates to a second Sepiola and to a plain
 // S3 server. The second destination is added during the run, with the existing versions. Lifecycle rules expire old versions. Gateways are
-// killed in addition to the cluster's faults, and the targets have outages, lose responses and refuse some versions. Clients
-// also remove delete markers, and one key is written at both Sepiola sites, which replicate it to each other. At the end:
+// killed in addition to the cluster's faults, and the targets have outages, lose responses and refuse some versions. The plain
+// server sometimes omits an ETag, so that the copy has to be looked up. Clients also remove delete markers, and one key is written at
+// both Sepiola sites, which replicate it to each other. At the end:
 // - Every version is COMPLETED, and the queues are empty.
 // - The second Sepiola has every acknowledged version, and the source's versions with their IDs, dates, order, data and tags.
 // - Neither destination has a marker that a client has removed, or a duplicate of a marker.
@@ -142,7 +143,7 @@ async function receive(store: Store, key: string, given: SignedRequest['headers'
   try {
     const incoming = { store, keys, key, headers, signal, replica, data, permit() {}, cause: serviceCause('', '') }
     await storeReplica(incoming, await store.buckets.get(BUCKET))
-    return { status: 200, headers: { 'x-amz-replication-status': 'REPLICA' } }
+    return { status: 200, headers: { 'x-amz-replication-status': 'REPLICA', etag: `"${replica.etag}"` } }
   } catch (error) {
     return s3Failure(s3ErrorOf(error).status, s3ErrorOf(error).code)
   }
@@ -228,6 +229,11 @@ export async function runReplicationSeed(
       if (!url.includes('plain')) answer = await receive(url.includes('far') ? sites.far : sites.near, key, headers, body as Uint8Array)
       else if (!stopped && key === 'picky' && creates && network.chance(0.5)) answer = s3Failure(403, 'AccessDenied')
       else answer = server.answer(method, key, searchParams, headers, body as Uint8Array)
+      if (url.includes('plain') && method === 'PUT' && searchParams.size === 0 && answer.headers && network.chance(0.2)) {
+        const { etag: _, ...others } = answer.headers
+        answer = { ...answer, headers: others }
+        count('omittedEtags')
+      }
       count(answer.status < 300 ? 'delivered' : 'refused')
       await sleep(env.timers, network.below(80))
       if (!stopped && network.chance(0.03)) cut()
