@@ -165,7 +165,9 @@ export class Rados implements RadosClient, AsyncDisposable {
     const ended = new AbortController()
     const answered = sleep(this.#env.timers, QUORUM_WAIT_MS, ended.signal).then(() => this.monitorNames({ signal: ended.signal }))
     // If no monitor answers, the start goes on waiting, and its error names the cause.
-    await Promise.race([started, answered.catch(reportedElsewhere).then((names) => names ?? started)]).finally(() => ended.abort())
+    await Promise.race([started, answered.catch(reportedElsewhere).then((names) => (names ? undefined : started))]).finally(() =>
+      ended.abort(),
+    )
   }
 
   #startOver(): void {
