@@ -44,7 +44,7 @@ import { healNetwork, type Runner, stopAll } from './daemons/runner.ts'
 import { checkDashboard, chooseSettings, type DashboardAccess, discardDamagedSettings } from './dashboard/settings.ts'
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type Variables, variablesOf } from './environment.ts'
-import { faultAdvice, faultRows } from './faults/advice.ts'
+import { assertDiskWritable, faultAdvice, faultRows } from './faults/advice.ts'
 import { awaitSpaceAfterStart } from './faults/disk-space.ts'
 import { checkFaults, diskFaultWarning, type Faults } from './faults/injected.ts'
 import { LINK_OPTIONS, type LinkEnd, type LinkOptions } from './faults/link-ends.ts'
@@ -498,6 +498,7 @@ export class Cluster implements AsyncDisposable {
   async rebuildMonitor(monitor: string, options?: AbortOptions): Promise<void> {
     refuseName('rebuildMonitor', options)
     return this.#call(options, async () => {
+      assertDiskWritable(this.dir, this.#runner, this.#known(monitor))
       await rebuildMonitor(this.dir, this.#known(monitor), this.#command)
       await this.#runner.start(monitor)
     })

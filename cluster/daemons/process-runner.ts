@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type AbortOptions, logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { confirmedFaults, daemonState, isAlive, runsElsewhere } from '../../src/datadir/daemon-state.ts'
 import { prepareForDaemons } from '../../src/datadir/directory-lock.ts'
+import { logKillRequest } from '../../src/datadir/exit-cause.ts'
 import { replaceFile, writeFileDurably } from '../../src/datadir/files.ts'
 import { assertNotInUseElsewhere } from '../../src/datadir/in-use.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
@@ -104,6 +105,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       const ends = ENDING_SIGNALS.includes(signal)
       // A paused process would not act on the signal.
       if (ends && signal !== 'SIGKILL' && daemonState(dir, name).state === 'paused') signalDaemon(dir, name, 'SIGCONT')
+      if (ends && daemonState(dir, name).pid !== undefined) logKillRequest(dir, name, signal)
       const to = signalDaemon(dir, name, signal)
       if (ends && !(await waitForExit(to, EFFECT_MS_MAX))) {
         throw new SepiolaError('ETIMEDOUT', `${name} is still running 30 s after ${signal} was sent to process ${to.pid}`)

@@ -106,7 +106,7 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   const unreportedExit = (code: number | null, killedBy: NodeJS.Signals | null): Exit => {
     const path = paths.log(dir, daemon)
     const by = killedBy ?? signalIn(code ?? 0)
-    if (by) return exitBySignal(dir, daemon, by)
+    if (by) return exitBySignal(dir, daemon, by, logFrom)
     const logged = lastError(path, logFrom)
     return logged ? exitWithError(dir, daemon, logged) : exitWithoutError(`exited with code ${code} during startup: see ${path}`)
   }

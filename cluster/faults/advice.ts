@@ -1,6 +1,7 @@
 // Describes the injected faults that are still active, and how to clear each. Faults persist across restarts, so a forgotten fault can make
 // a start fail.
 
+import { SepiolaError } from '../../src/base/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { type Faults, faultTexts } from './injected.ts'
 import { type Cut, cutLinksOf, linkTexts, type Partition, separated } from './links.ts'
@@ -28,6 +29,17 @@ export function faultAdvice(dir: string, runner: FaultKeeper, only?: string): st
   const partition = runner.partitioned().flat().some(isWanted) ? runner.partitioned() : []
   const cuts = (runner.cuts?.() ?? []).filter((cut) => cut.some(isWanted))
   return [...lines, ...linkTexts({ partition, cuts }).map((text) => `${text}: ${remedy('heal', 'heal()')}`)]
+}
+
+/**
+ * A command that rewrites a daemon's store on the same disk calls this before it changes anything.
+ * @throws SepiolaError EBUSY if an injected fault would keep the daemon from writing that store.
+ */
+export function assertDiskWritable(dir: string, runner: FaultKeeper, daemon: string): void {
+  const { diskError, diskFull } = runner.faults()[daemon] ?? {}
+  if (!diskError && !diskFull) return
+  const [advice] = faultAdvice(dir, runner, daemon)
+  throw new SepiolaError('EBUSY', `nothing was changed, because ${advice}`)
 }
 
 /** Returns the faults of each daemon or client that has any. A partition or a cut link is listed with each end that it affects. */

@@ -12,6 +12,7 @@ import { startCommand } from '../../src/datadir/running.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { readMonitorMap, recoverMonitorStore } from '../../src/mon/store/recover.ts'
 import type { Runner } from '../daemons/runner.ts'
+import { assertDiskWritable } from '../faults/advice.ts'
 import { withDirectoryLock } from '../provision/osds.ts'
 import { monitorAt } from './monitor-key.ts'
 
@@ -143,6 +144,7 @@ export async function recoverMonitor(dir: string, runner: Runner, request: Recov
   const { monitor } = request
   const place = readLayout(dir).mons.find(({ id }) => `mon.${id}` === monitor)
   if (!place) throw new SepiolaError('EINVAL', `cannot recover the cluster from ${monitor}: name a monitor of this machine`)
+  assertDiskWritable(dir, runner, monitor)
   const restart = async (): Promise<void> => {
     await isolate(dir, runner, place, request)
     if (!runner.states().some((state) => state.name === monitor && isAlive(state))) await runner.start(monitor)

@@ -19,6 +19,7 @@ import { type ClusterLayout, daemonsOf, paths, readLayout, writeLayout } from '.
 import { commandWord } from '../../src/env/node/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 import type { Runner } from '../daemons/runner.ts'
+import { faultTexts } from '../faults/injected.ts'
 import { assertBlockStore, checkDisk, diskPath, osdAt, osdOn, systemDiskWarnings } from '../provision/disks.ts'
 import { withDirectoryLock } from '../provision/osds.ts'
 import { assertErasable, changeOsd, isInCluster } from './add-disk.ts'
@@ -177,6 +178,15 @@ async function prepareSuccessor(dir: string, name: string, runner: Runner, optio
   return osd.id
 }
 
+/** Injected faults are stored by the daemon's name, but those of its disk end with that disk. */
+async function clearDiskFaults(name: string, runner: Runner, { signal, onWarning }: ReplaceOptions): Promise<void> {
+  const { diskError, diskFull, diskSlowMs, ...others } = runner.faults()[name] ?? {}
+  const cleared = faultTexts({ diskError, diskFull, diskSlowMs })
+  if (cleared.length === 0) return
+  await runner.inject(name, others, signal)
+  onWarning(`cleared the faults that were injected into the old disk of ${name}: ${cleared.join(', ')}`)
+}
+
 /**
  * Replaces the disk of one of this machine's OSDs, and starts the OSD.
  * @throws SepiolaError EBUSY (data would be lost, or the OSD is running), ENOENT or EEXIST (the disk), ETIMEDOUT (no quorum).
@@ -184,6 +194,7 @@ async function prepareSuccessor(dir: string, name: string, runner: Runner, optio
 export function replaceOsd(dir: string, name: string, runner: Runner, options: ReplaceOptions): Promise<void> {
   const replace = async (): Promise<void> => {
     const id = await prepareSuccessor(dir, name, runner, options)
+    await clearDiskFaults(name, runner, options)
     if (!runner.states().some((state) => state.name === name && isAlive(state))) await runner.start(name, options.signal)
     recordReplacement(dir, id, undefined)
   }

@@ -18,6 +18,7 @@ import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, MON_KEY, parseKeyring } from '../../src/msg/mod.ts'
 import { isFree, portsAfter, portsOf } from '../config/ports.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
+import { forgetFaults } from '../faults/forget.ts'
 import { queryTimeoutMs } from './deadline.ts'
 
 type Place = ClusterLayout['mons'][number]
@@ -84,6 +85,7 @@ export function prepareMonitor(dir: string, place: Place, monmap: MonMapSeed, ke
       'EEXIST',
       `cannot add ${name} at ${hostPort(place)}: the cluster already has mon.${clash.name} at ${hostPort(clash.addr)}`,
     )
+  forgetFaults(dir, `mon.${place.id}`)
   requestMonitorStore(dir, place.id, monmap, key)
 }
 

@@ -100,8 +100,12 @@ export function describeMissing(
 export function withAdvice(context: AdviceContext, name: string, error: Error, faults: readonly string[]): Error {
   const { code } = error as { code?: ErrorCode }
   if (!code || (code !== 'EIO' && code !== 'ETIMEDOUT' && !hasCause(error, 'mixed-files'))) return error
-  const [, ...advice] = describeMissing(context, failedToStart(name, error), 'some').split('\n')
-  return new SepiolaError(code, [error.message, ...faults.map((line) => `  ${line}`), ...advice].join('\n'), { cause: error })
+  const [described, ...advice] = describeMissing(context, failedToStart(name, error), 'some').split('\n')
+  // The reason for a missing disk does not name the daemon.
+  const isDiskMissing = hasCluster(context.dir) && !hasCause(error, 'folder-denied') && whyDiskMissing(context.dir, name) !== undefined
+  return new SepiolaError(code, [isDiskMissing ? described : error.message, ...faults.map((line) => `  ${line}`), ...advice].join('\n'), {
+    cause: error,
+  })
 }
 
 /** Adds advice to the error of a daemon that was added but could not start. Repeating the command would add a second daemon. */

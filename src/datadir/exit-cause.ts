@@ -1,10 +1,10 @@
 // Determines why a daemon exited abnormally: from the signal that killed it, which its log does not show, or from the last error in its
 // log.
 
-import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
+import { closeSync, constants, fstatSync, openSync, readFileSync, readSync, writeSync } from 'node:fs'
 import type { Cause } from '../base/causes.ts'
 import { causesInExit } from '../base/earlier-texts.ts'
-import { isMissingPath, logUnless, processLog, unlessMalformed } from '../base/mod.ts'
+import { isMissingPath, jsonOrUndefined, logUnless, processLog, unlessMalformed } from '../base/mod.ts'
 import { signalIn } from '../env/node/mod.ts'
 import { paths } from './layout.ts'
 
@@ -21,8 +21,8 @@ export interface ReportedError {
   readonly causes?: readonly Cause[] | undefined
 }
 
-/** Returns the last error in a log, searching from the given offset. */
-export function lastError(path: string, from = 0): ReportedError | undefined {
+/** Returns the last lines of a log that follow the given offset, the newest first. */
+function lastLines(path: string, from: number): string[] | undefined {
   let fd: number
   try {
     fd = openSync(path, 'r')
@@ -33,20 +33,25 @@ export function lastError(path: string, from = 0): ReportedError | undefined {
     const { size } = fstatSync(fd)
     const start = Math.max(from > size ? 0 : from, size - LOG_TAIL_BYTES) // the log may have been rotated since
     const tail = Buffer.alloc(Math.max(0, size - start))
-    const lines = tail
+    return tail
       .subarray(0, readSync(fd, tail, 0, tail.length, start))
       .toString()
       .split('\n')
-    for (const line of lines.reverse()) {
-      const found = errorIn(line)
-      if (found !== undefined) return found
-    }
-    return undefined
+      .reverse()
   } catch (error) {
     return logUnless(error, processLog, `cannot read ${path}`, isMissingPath) // The log has an unreadable sector.
   } finally {
     closeSync(fd)
   }
+}
+
+/** Returns the last error in a log, searching from the given offset. */
+export function lastError(path: string, from = 0): ReportedError | undefined {
+  for (const line of lastLines(path, from) ?? []) {
+    const found = errorIn(line)
+    if (found !== undefined) return found
+  }
+  return undefined
 }
 function errorIn(line: string): ReportedError | undefined {
   if (!line.startsWith('{')) return /\b(error|fatal|cannot|bad option)\b/i.test(line) ? { text: line.trim() } : undefined
@@ -66,8 +71,36 @@ export const exitWithError = (dir: string, daemon: string, { text, causes }: Rep
 
 export const exitWithoutError = (text: string, ...causes: readonly Cause[]): Exit => ({ text, causes: [{ kind: 'no-error' }, ...causes] })
 
-/** Describes an exit caused by a signal, with the likely cause. */
-export function exitBySignal(dir: string, daemon: string, signal: string): Exit {
+/**
+ * Records in a daemon's log that it is about to be killed on request, because the exit status does not show who sent a signal. The log is
+ * not created, and no link is followed, because root may kill the daemon of another user. A failure must not prevent the kill.
+ */
+export function logKillRequest(dir: string, daemon: string, signal: string): void {
+  const entry = { level: 30, time: new Date(), daemon, killedBy: signal, msg: `'cluster kill' sends ${signal}` }
+  try {
+    const fd = openSync(paths.log(dir, daemon), constants.O_WRONLY | constants.O_APPEND | constants.O_NOFOLLOW)
+    try {
+      writeSync(fd, `${JSON.stringify(entry)}\n`)
+    } finally {
+      closeSync(fd)
+    }
+  } catch (error) {
+    logUnless(error, processLog, `cannot write to the log of ${daemon}`, isMissingPath, 'ENOSPC', 'EDQUOT')
+  }
+}
+
+function wasKillRequested(dir: string, daemon: string, signal: string, logFrom: number): boolean {
+  const signalOf = (line: string) => (jsonOrUndefined(line) as { killedBy?: unknown } | null | undefined)?.killedBy
+  return (lastLines(paths.log(dir, daemon), logFrom) ?? []).some((line) => signalOf(line) === signal)
+}
+
+/**
+ * Describes an exit caused by a signal, with the likely cause.
+ * @param logFrom the offset in the daemon's log at which its last run begins.
+ */
+export function exitBySignal(dir: string, daemon: string, signal: string, logFrom?: number): Exit {
+  if (logFrom !== undefined && wasKillRequested(dir, daemon, signal, logFrom))
+    return exitWithoutError(`was killed by ${signal}, which 'cluster kill' sent`)
   if (signal === 'SIGBUS')
     return exitWithoutError(
       `was killed by SIGBUS: the disk that holds ${paths.data(dir, daemon)} failed during a read (see the system log for details)`,
@@ -93,7 +126,7 @@ export function exitOf(dir: string, daemon: string, isStarted: boolean, logFrom?
     logUnless(error, processLog, `cannot read the exit status of ${daemon}`, isMissingPath)
   }
   const signal = signalIn(status)
-  if (signal !== undefined) return exitBySignal(dir, daemon, signal)
+  if (signal !== undefined) return exitBySignal(dir, daemon, signal, logFrom)
   const error = lastError(paths.log(dir, daemon), logFrom)
   if (error === undefined) return exitWithoutError('exited without logging an error, possibly because the machine went down')
   const { text, causes } = exitWithError(dir, daemon, error)

@@ -26,6 +26,11 @@ describe.skipIf(!hasChromium)('with chromium', () => {
   const risky = ['1. Corrupt', 'Kill', 'Pause', 'Slow the disk', 'Delay packets', 'Partition']
   async function act(name: string): Promise<void> {
     await button(name).click()
+    if (name === 'Kill')
+      await page
+        .getByRole('dialog')
+        .getByText(/^Kill: (osd|mon)\./)
+        .waitFor()
     if (risky.includes(name)) await page.getByRole('dialog').getByRole('button', { name }).click()
     await page.getByText(`${name}: Done`).last().waitFor()
   }

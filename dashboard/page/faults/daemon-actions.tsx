@@ -26,6 +26,7 @@ function Injections({ daemon: { name, kind, faults } }: { daemon: Daemon }) {
         return (
           <Action
             key={fault}
+            subject={name}
             label={(isInForce ? text.relieve : text.inject)[fault]}
             tone={isInForce ? 'primary' : undefined}
             words={['cluster', 'inject', name, ...how]}
@@ -43,9 +44,15 @@ function ProcessActions({ daemon }: { daemon: Daemon }) {
   const freeze = isPaused ? 'resume' : 'pause'
   return (
     <>
-      <Action label={text.verbs[life]} tone={isOver ? 'primary' : 'danger'} words={['cluster', life, name]} />
-      <Action label={text.verbs.stop} disabled={isOver || isPaused} words={['cluster', 'kill', name, '--signal', 'TERM']} />
-      <Action label={text.verbs[freeze]} tone={isPaused ? 'primary' : undefined} disabled={isOver} words={['cluster', freeze, name]} />
+      <Action label={text.verbs[life]} subject={name} tone={isOver ? 'primary' : 'danger'} words={['cluster', life, name]} />
+      <Action label={text.verbs.stop} subject={name} disabled={isOver || isPaused} words={['cluster', 'kill', name, '--signal', 'TERM']} />
+      <Action
+        label={text.verbs[freeze]}
+        subject={name}
+        tone={isPaused ? 'primary' : undefined}
+        disabled={isOver}
+        words={['cluster', freeze, name]}
+      />
     </>
   )
 }
@@ -61,7 +68,9 @@ export function DaemonActions({ name }: { name: string }) {
     <LiveOnly key={name}>
       {daemon?.state === 'running' && !hasFaults() && <p>{text.isRunning(name)}</p>}
       {daemon ? <ProcessActions daemon={daemon} /> : <Notice>{text.notHere(name)}</Notice>}
-      {osd && <Action label={text.verbs[mark]} tone={osd.isIn ? undefined : 'primary'} words={['osd', mark, String(osd.id)]} />}
+      {osd && (
+        <Action label={text.verbs[mark]} subject={name} tone={osd.isIn ? undefined : 'primary'} words={['osd', mark, String(osd.id)]} />
+      )}
       {daemon && hasFaults() && <Injections daemon={daemon} />}
       {daemon?.ended && (
         <Notice tone="warn">
@@ -85,7 +94,13 @@ export function BucketActions({ bucket, osds }: { bucket: CrushNode; osds: reado
   return (
     <Card title={`${bucket.type} ${bucket.name}`}>
       <LiveOnly>
-        <Action label={text.ofBucket[verb]} tone={verb === 'kill' ? 'danger' : 'primary'} words={first} andThen={others} />
+        <Action
+          label={text.ofBucket[verb]}
+          subject={bucket.name}
+          tone={verb === 'kill' ? 'danger' : 'primary'}
+          words={first}
+          andThen={others}
+        />
         {bucket.type === 'host' && <Action label={text.add.osd} words={['cluster', 'add-osd', `--host=${bucket.name}`]} />}
       </LiveOnly>
     </Card>

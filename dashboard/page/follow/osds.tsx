@@ -124,8 +124,10 @@ function OsdCard({ osd, copy, before, erasure }: { osd: number; copy?: Copy; bef
       <p>{copy ? text.states[copy.state] : text.gone}</p>
       {copy?.version || copy?.need || copy?.shard !== undefined ? <Facts items={factsOf(copy, erasure)} /> : null}
       <div class="follow-buttons stack tight">
-        {process && <Action label={text.verbs[verb]} tone={verb === 'kill' ? 'danger' : 'primary'} words={['cluster', verb, name]} />}
-        <Action label={text.verbs[mark]} words={['osd', mark, String(osd)]} />
+        {process && (
+          <Action label={text.verbs[verb]} subject={name} tone={verb === 'kill' ? 'danger' : 'primary'} words={['cluster', verb, name]} />
+        )}
+        <Action label={text.verbs[mark]} subject={name} words={['osd', mark, String(osd)]} />
       </div>
     </fieldset>
   )

@@ -26,6 +26,8 @@ interface ActionProps extends Step {
   readonly submits?: boolean
   /** The confirmation prompt for an irreversible action. Default: the text for the command's risk, if it has one. */
   readonly confirm?: string
+  /** What the command acts on, if the label does not name it. The title of the confirmation does. */
+  readonly subject?: string
   /** The expected duration of a long-running command on a healthy cluster. */
   readonly takesMs?: number
   /** Not called if the user has switched views, because it might navigate back. */
@@ -101,7 +103,7 @@ export function Action(props: ActionProps) {
       {phase === 'busy' && <StillRuns takesMs={props.takesMs} />}
       {failure?.of === shown.current && <Notice tone="error">{failure.message}</Notice>}
       {phase === 'asking' && (
-        <Dialog title={label} onClose={() => setPhase('idle')}>
+        <Dialog title={props.subject ? `${label}: ${props.subject}` : label} onClose={() => setPhase('idle')}>
           <p>{question}</p>
           <Equivalent to={steps} />
           <div class="row">

@@ -21,9 +21,9 @@ import { commitOwnKey, prepareOwnKey } from './own-key.ts'
 const SHOWS_UPGRADE = ['status', 'upgrade status', 'upgrade finalize']
 const PRINTS_SECRETS = /^(auth|config-key|fs (subvolume )?authorize|machine token)\b/
 
-/** The monitors do not know which links a test has cut. */
-async function noteBrokenLinks({ dir, mon }: Globals, io: CliIo): Promise<void> {
-  if (mon !== undefined || ![paths.cuts(dir), paths.partition(dir)].some((path) => existsSync(path))) return
+/** The monitors do not know which faults are injected, so they take a full disk or a cut link for a real one. */
+async function noteInjectedFaults({ dir, mon }: Globals, io: CliIo): Promise<void> {
+  if (mon !== undefined || ![paths.faults(dir), paths.cuts(dir), paths.partition(dir)].some((path) => existsSync(path))) return
   ;(await import('../lifecycle/fault-notes.ts')).reportFaults(resolve(dir), io)
 }
 
@@ -77,9 +77,9 @@ export async function runMonCommand(
     }
   }
   if (prepared) await commitOwnKey(rados, io.signal)
-  if (found.command.name === 'status') await noteBrokenLinks(globals, io)
   const isDetail =
     found.command.name === 'health' && parsed.args['detail'] !== undefined && globals.format === 'plain' && output === undefined
+  if (isDetail || found.command.name === 'status') await noteInjectedFaults(globals, io)
   if (isDetail && fromUtf8(out).includes('[ERR] OBJECT_UNREADABLE'))
     await (await import('./unreadable-names.ts')).printUnreadableNames(rados, io)
   if (rc < 0) io.err(`Error ${errorCodeOf(rc)}: ${outs || errorText(rc)}`)

@@ -2,7 +2,7 @@
 // or keys.
 
 import { addAbortListener } from 'node:events'
-import { addedButStopped } from '../../../cluster/internal.ts'
+import { addedButStopped, assertDiskWritable } from '../../../cluster/internal.ts'
 import {
   addOsd,
   addServer,
@@ -149,6 +149,7 @@ export const DAEMON_COMMANDS = [
       const { args, io, dir, runner, ownConnector } = call
       const { connect, close } = ownConnector()
       const name = knownDaemon(dir, args[0])
+      if (name.startsWith('mon.')) assertDiskWritable(dir, runner(), name)
       warnOfMonitorsKey(call)
       try {
         await rebuildMonitor(dir, name, adminCommand(await connect()))

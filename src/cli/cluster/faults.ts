@@ -65,11 +65,12 @@ async function inject({ args: [id, fault, value], flags, usage, io, dir, runner 
   if (fault !== 's3' && flag !== undefined) throw new UsageError(`--${flag} applies only to S3 faults; usage: ${usage}`)
   const name = knownDaemon(dir, id)
   if (fault === undefined) throw new UsageError(`missing fault name: expected ${FAULT}; usage: ${usage}`)
+  const before = runner().faults()[name] ?? {}
+  const clears = fault === 'clear' || fault === 'none'
   let faults: Faults
   try {
-    const before = runner().faults()[name] ?? {}
     if (fault === 's3') faults = { ...before, s3: [...(before.s3 ?? []), s3FaultOf(value, flags)] }
-    else if (fault === 'clear' || fault === 'none') faults = value === undefined ? {} : withoutFault(before, value)
+    else if (clears) faults = value === undefined ? {} : withoutFault(before, value)
     else {
       const warning = diskFaultWarning(name, withFault({}, fault, value), readLayout(dir).store)
       if (warning) io.err(`warning: ${warning}`)
@@ -80,9 +81,16 @@ async function inject({ args: [id, fault, value], flags, usage, io, dir, runner 
     throw new UsageError(`${(error as Error).message}; usage: ${usage}`)
   }
   await runner().inject(name, faults)
-  io.err(
-    faultTexts(faults).length === 0 ? `${name} has no injected faults` : `faults injected into ${name}: ${faultTexts(faults).join(', ')}`,
-  )
+  const active = faultTexts(faults)
+  io.err(clears ? clearReport(name, faultTexts(before), active) : `faults injected into ${name}: ${active.join(', ')}`)
+}
+
+function clearReport(name: string, before: readonly string[], left: readonly string[]): string {
+  if (before.length === 0) return `nothing changed: ${name} has no injected faults`
+  const cleared = before.filter((fault) => !left.includes(fault))
+  const done =
+    cleared.length > 0 ? `faults cleared from ${name}: ${cleared.join(', ')}` : `nothing changed: ${name} does not have that fault`
+  return left.length > 0 ? `${done}; still injected: ${left.join(', ')}` : done
 }
 
 const END = 'a daemon such as osd.0, or a user such as client.app, which stands for all of its connections'
@@ -154,7 +162,7 @@ export const FAULT_COMMANDS = [
   }),
   clusterCommand({
     name: 'inject',
-    summary: 'Injects a disk or network fault into a daemon. The fault lasts until you clear it.',
+    summary: 'Injects a disk or network fault into a daemon, or an S3 fault into a gateway. The fault lasts until you clear it.',
     arguments: {
       ID,
       FAULT,

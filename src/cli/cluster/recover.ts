@@ -1,6 +1,7 @@
 // `sepiola cluster recover-monitor` and `fetch-admin-key`: the commands for a cluster that has lost machines.
 
-import { endAbandoned, readLayout } from '../../../cluster/mod.ts'
+import { endAbandoned, isAmongOthers, readLayout } from '../../../cluster/mod.ts'
+import { isOfServer } from '../../datadir/server-folder.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { progressLine } from '../common/progress-line.ts'
 import { clusterCommand, knownDaemon } from './command.ts'
@@ -27,7 +28,13 @@ export const RECOVERY_COMMANDS = [
       const { recoverMonitor } = await import('../../../cluster/machines/recover-monitor.ts')
       await recoverMonitor(dir, runner(), { ...request, onProgress: progress.show, onWarning: io.err }).finally(progress.clear)
       if (io.format !== 'plain') io.out(`${JSON.stringify({ id: monitor })}\n`)
-      io.err(`recovered the cluster; ${monitor} is now its only monitor, so add two more`)
+      // A server on one machine is meant to have one monitor.
+      const isLoneServer = isOfServer(dir) && !isAmongOthers(dir, readLayout(dir))
+      io.err(
+        isLoneServer
+          ? `recovered the server from ${monitor}`
+          : `recovered the cluster; ${monitor} is now its only monitor, so add two more`,
+      )
     },
   }),
   clusterCommand({

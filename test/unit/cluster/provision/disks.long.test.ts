@@ -71,6 +71,7 @@ const UNUSABLE: readonly (readonly [string, string, RegExp])[] = [
 const runnerOf = (cluster: Cluster): Runner =>
   ({
     states: () => cluster.daemons(),
+    faults: () => ({}),
     start: (name: string) => cluster.start(name),
     stop: (name: string) => cluster.stopDaemon(name),
   }) as Runner
