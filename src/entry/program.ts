@@ -6,7 +6,8 @@ import { setTimeout } from 'node:timers'
 import { logFailure, unless } from '../base/expected-errors.ts'
 import { processLog } from '../base/log.ts'
 import { textOrBytes } from '../base/text/byte-names.ts'
-import { type CliIo, FAILED, main } from '../cli/mod.ts'
+import { type CliIo, FAILED, main, pasteable } from '../cli/mod.ts'
+import { isStartedByNpm } from '../env/node/invocation.ts'
 import { restartWithMemorySettings } from '../env/node/process/memory-settings.ts'
 import { onInterrupt, typedArguments } from '../env/node/program.ts'
 import { installDashboard } from './dashboard.ts'
@@ -44,14 +45,19 @@ async function writeSecret(path: string | Buffer, data: Uint8Array): Promise<voi
   await file.writeFile(data)
 }
 
+const isDaemon = process.argv[2] === 'daemon'
+/** A daemon writes to its log. An argument that looks like a command may be a name, which a message must quote unchanged. */
+const needsNpx = !isDaemon && !process.argv.slice(2).some((word) => word.includes('sepiola ')) && isStartedByNpm()
+
 const makeIo = (format: CliIo['format']): CliIo => ({
   format,
   printsOnTerminal: stdout.isTTY === true,
   interactive: stderr.isTTY === true,
   ownsProcess: true,
+  needsNpx,
   signal: interrupted.signal,
   out: (text) => void stdout.write(typeof text === 'string' ? textOrBytes(text) : text),
-  err: (text) => void stderr.write(textOrBytes(`${text}\n`)),
+  err: (text) => void stderr.write(textOrBytes(`${text.startsWith('{') ? text : pasteable({ needsNpx }, text)}\n`)),
   progress: (text) => void stderr.write(`\r\u001b[K${text.slice(0, (stderr.columns || 80) - 1)}`),
   readStream: input,
   readFile: (path) => (path === '-' ? readAll() : readFile(textOrBytes(path))),
@@ -68,7 +74,6 @@ function cannotAnswer(error: NodeJS.ErrnoException): void {
 }
 stdout.on('error', cannotAnswer)
 stderr.on('error', () => {})
-const isDaemon = process.argv[2] === 'daemon'
 if (!isDaemon) {
   onInterrupt(() => interrupted.abort())
   // Only long-running commands need this. `server` does it after its startup, which the changed V8 flags would slow down.

@@ -26,7 +26,7 @@ const nextPort = async (): Promise<string> => String(await unusedPort())
  * second or two each time.
  */
 const commands = (ports: Readonly<Record<keyof typeof PORTS, string>>, upFlags: string): Readonly<Record<string, string>> => ({
-  npx: '#!/bin/sh\nexec "$@"\n',
+  npx: '#!/bin/sh\nexport npm_lifecycle_script="$1"\nexec "$@"\n',
   sepiola: `#!/bin/sh
 case "$1 $2 $*" in
   *-port*) ;;

@@ -10,7 +10,7 @@ import { monCommands, parseCommandLine, verbatimCommands } from '../../mon/mod.t
 import { errnoOf } from '../common/exit-code.ts'
 import type { Globals } from '../common/globals.ts'
 import { takeFiles } from '../common/in-out-files.ts'
-import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import { type CliIo, type Connect, pasteable, UsageError } from '../common/io.ts'
 import { warnOfPlaceholders } from '../common/placeholders.ts'
 import { findCommand, unsupportedCommand } from '../common/tool.ts'
 import { cephCommands, managerShapes } from './commands.ts'
@@ -19,6 +19,8 @@ import { commandForCeph, describedCommands } from './on-ceph.ts'
 import { commitOwnKey, prepareOwnKey } from './own-key.ts'
 
 const SHOWS_UPGRADE = ['status', 'upgrade status', 'upgrade finalize']
+/** Their plain output is prose that suggests commands. The output of other commands may be a user's data. */
+const PRINTS_ADVICE = [...SHOWS_UPGRADE, 'health']
 const PRINTS_SECRETS = /^(auth|config-key|fs (subvolume )?authorize|machine token)\b/
 
 /** The monitors do not know which faults are injected, so they take a full disk or a cut link for a real one. */
@@ -71,7 +73,8 @@ export async function runMonCommand(
   if (out.byteLength > 0) {
     if (output !== undefined) await io.writeFile(output, out, { isSecret: PRINTS_SECRETS.test(found.command.name) })
     else {
-      io.out(out)
+      const isAdvice = io.needsNpx && globals.format === 'plain' && PRINTS_ADVICE.includes(found.command.name)
+      io.out(isAdvice ? pasteable(io, fromUtf8(out)) : out)
       const isWhole = verbatimCommands.has(found.command.name) && globals.format === 'plain' && !io.printsOnTerminal
       if (!isWhole && out[out.byteLength - 1] !== 10) io.out('\n')
     }

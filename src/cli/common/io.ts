@@ -1,5 +1,6 @@
 // CliIo: the output streams, files and terminal that a command may use. Tests provide their own implementation.
 import type { Runner } from '../../../cluster/mod.ts'
+import { withNpx } from '../../base/text/quoted-commands.ts'
 import type { Rados } from '../../librados/mod.ts'
 
 export interface CliIo {
@@ -20,6 +21,8 @@ export interface CliIo {
   readonly interactive: boolean
   /** Whether the command has the process to itself. Only then may it change the umask or tune the garbage collector. */
   readonly ownsProcess?: boolean
+  /** Whether the user starts the program as `npx sepiola`, so that suggested commands must begin with these words. */
+  readonly needsNpx?: boolean
   /** Replaces the progress line on the terminal. An empty string clears it. */
   progress(text: string): void
   /** Aborted by Ctrl-C. */
@@ -30,6 +33,9 @@ export interface CliIo {
   /** Closes the command's connection, which fails its pending operations. It cancels a command that does not run in its own process. */
   readonly cutOff?: AbortSignal
 }
+
+/** Makes the commands that a text quotes work when they are pasted. The text must be Sepiola's own prose, and neither data nor JSON. */
+export const pasteable = ({ needsNpx }: Pick<CliIo, 'needsNpx'>, text: string): string => (needsNpx ? withNpx(text) : text)
 
 /** A command has one connection, so only its first call decides whether it needs a quorum. Default: true. */
 export type Connect = (options?: { readonly needsQuorum: boolean }) => Promise<Rados>

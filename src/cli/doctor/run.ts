@@ -4,7 +4,7 @@ import { utf8 } from '../../base/mod.ts'
 import { connector } from '../common/connect.ts'
 import { command } from '../common/declaration.ts'
 import { FAILED } from '../common/exit-code.ts'
-import { UsageError } from '../common/io.ts'
+import { pasteable, UsageError } from '../common/io.ts'
 import { sepiolaOnly } from '../common/sepiola-only.ts'
 import { counted, json, printable } from '../common/text.ts'
 import { type CheckedFinding, examine } from './examine.ts'
@@ -58,7 +58,7 @@ Otherwise it is 1 if there is an error, 3 if there is a warning, and 4 if a chec
       const { findings } = examination
       const status = (Object.keys(EXIT_CODES) as Status[]).find((one) => findings.some((finding) => finding.status === one)) ?? 'ok'
       // With `--report -`, standard output has only the report.
-      if (report !== '-' && io.format === 'plain') io.out(textOf(findings))
+      if (report !== '-' && io.format === 'plain') io.out(pasteable(io, textOf(findings)))
       else if (report !== '-') json(io, { status, findings })
       if (report !== undefined) await io.writeFile(report, utf8(`${JSON.stringify(await reportOf(examination), undefined, 2)}\n`))
       return EXIT_CODES[status]

@@ -60,3 +60,12 @@ export function invocation(launch: Launch = thisLaunch()): string {
   const words = [isSame(onPath(runtime, variables) ?? '', executable) ? runtime : executable, ...runtimeWords([]), script]
   return words.map((word) => commandWord(word)).join(' ')
 }
+
+/**
+ * Whether npx or a script of npm has started this very program, in a project in which npx finds it again. Other programs pass npm's
+ * variables on to their children, so the command that npm ran must name Sepiola.
+ */
+export function isStartedByNpm(launch: Launch = thisLaunch()): boolean {
+  const words = (launch.variables['npm_lifecycle_script'] ?? '').split(/[\s"'/\\]/)
+  return (words.includes('sepiola') || words.includes('sepiola.js')) && invocation(launch) === 'npx sepiola'
+}

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
-import { invocation } from '../../../src/env/node/invocation.ts'
+import { invocation, isStartedByNpm } from '../../../src/env/node/invocation.ts'
 import { commandWord } from '../../../src/env/node/mod.ts'
 
 describe.skipIf(process.platform === 'win32')('a printed command starts the same program', () => {
@@ -42,5 +42,18 @@ describe.skipIf(process.platform === 'win32')('a printed command starts the same
     ['a clone from elsewhere, beside a global installation', clone, node, 'usr', pathOf(node), `node ${commandWord(clone)}`],
   ] as const)('after %s', ([, script, executable, cwd, variables, expected]) => {
     expect(invocation({ script, executable, cwd: at(cwd), variables })).toBe(expected)
+  })
+
+  test.for([
+    ['sepiola', local, true],
+    ['"sepiola"', local, true],
+    ['tsc && node dist/sepiola.js up', local, true],
+    ['sepiola', fetchedLink, false],
+    ['vitest', local, false],
+    ['npm run --silent build && node test/runner/main.ts short', local, false],
+    [undefined, local, false],
+  ] as const)('advice needs npx only if npm ran this program, and finds it again: %s (%#)', ([command, script, expected]) => {
+    const variables = { ...pathOf(node), npm_lifecycle_script: command }
+    expect(isStartedByNpm({ script, executable: node, cwd: at('app'), variables })).toBe(expected)
   })
 })

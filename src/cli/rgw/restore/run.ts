@@ -59,14 +59,14 @@ async function openClient(flags: RestoreFlags, { globals: { dir }, io }: Session
 }
 
 /** Returns this command with other values for some flags. */
-function commandWith(flags: RestoreFlags, { globals }: Session, changed: Readonly<Record<string, string | undefined>>): string {
+function commandWith(flags: RestoreFlags, { globals, io }: Session, changed: Readonly<Record<string, string | undefined>>): string {
   const folder = resolve(isOfServer(globals.dir) ? dirname(globals.dir) : globals.dir)
   const all = Object.entries({ dir: flags.endpoint === undefined ? folder : undefined, ...flags, ...changed })
   const words = all.flatMap(([name, value]) => {
     if (typeof value !== 'string') return value ? [`--${name}`] : []
     return value.startsWith('-') ? [`--${name}=${value}`] : [`--${name}`, value]
   })
-  return ['sepiola', 'bucket', 'restore', ...words].map(shellWord).join(' ')
+  return [...(io.needsNpx ? ['npx'] : []), 'sepiola', 'bucket', 'restore', ...words].map(shellWord).join(' ')
 }
 
 async function list(access: BucketAccess, root: Root, atMs: number, io: CliIo): Promise<number> {
