@@ -6,7 +6,7 @@ import { failureOf, forgetStatus, recordDamage, recordFailure, statusesAt } from
 import { isoStamp, logFailure, processLog } from '../../base/mod.ts'
 import { holdsCluster } from '../../datadir/server-folder.ts'
 import { FAILED, PARTIAL } from '../common/exit-code.ts'
-import { UsageError } from '../common/io.ts'
+import { pasteable, UsageError } from '../common/io.ts'
 import { bytesText, counted, table } from '../common/text.ts'
 import { backupCommand, DRY_RUN, KEEP_FLAGS, lines, print, reporter, TARGET } from './command.ts'
 import { attemptRecorder, outcomeOf } from './history.ts'
@@ -85,7 +85,7 @@ const create = backupCommand({
         `created backup ${manifest.id}: read ${bytesText(manifest.bytesRead)}, wrote ${bytesText(manifest.bytesWritten)}`,
         ...(lacking > 0 ? [`INCOMPLETE: the backup lacks the current state of ${counted(lacking, 'unreadable item')}`] : []),
         ...(unreadable.some(({ copy }) => copy !== 'none')
-          ? ["'sepiola backup restore TARGET --damaged' repairs the cluster from its backups"]
+          ? [pasteable(io, "'sepiola backup restore TARGET --damaged' repairs the cluster from its backups")]
           : []),
       ]),
     )
@@ -146,7 +146,7 @@ const verify = backupCommand({
     const advice = flags.repair ? repaired : "damage found; run 'sepiola backup verify --repair', and then 'sepiola backup create'"
     const verdicts = backups.map(({ id, damaged }) => `backup ${id}: ${damaged.length === 0 ? 'ok' : `DAMAGED: ${damaged.join(', ')}`}`)
     const intact = `no damage found in ${bytesText(bytes)}${backups.length === 0 ? ', but the repository contains no finished backup' : ''}`
-    print(io, { ok, ...report }, lines([...problems, ...verdicts, ok ? intact : advice]))
+    print(io, { ok, ...report }, lines([...problems, ...verdicts, ok ? intact : pasteable(io, advice)]))
     // The command needs no cluster. If there is one, its `backup status` shows the result.
     if (flags['as-of'] === undefined) {
       const damage = damageIn(flags.repair ? { backups, problems: [] } : report)

@@ -6,7 +6,7 @@ import { SepiolaError } from '../../base/mod.ts'
 import { adminUidOf, readLayout } from '../../datadir/layout.ts'
 import { inGroup, type Session } from '../common/declaration.ts'
 import { PARTIAL } from '../common/exit-code.ts'
-import { UsageError } from '../common/io.ts'
+import { pasteable, UsageError } from '../common/io.ts'
 import { bytesText, counted, printable } from '../common/text.ts'
 import { BACKUP, backupCommand, DRY_RUN, lines, PART_FLAGS, PART_TITLE, print, reporter, selectionOf, TARGET } from './command.ts'
 import { loadBackups, READING_FLAGS, withRepository } from './repository.ts'
@@ -54,7 +54,7 @@ async function repair(
     },
     total > 0
       ? `${verb} ${repaired.length} of ${counted(total, 'damaged item')}\n`
-      : "no item is known to be damaged, so nothing was repaired; 'sepiola damage scan' reads all data\n",
+      : pasteable(io, "no item is known to be damaged, so nothing was repaired; 'sepiola damage scan' reads all data\n"),
   )
   return left.length + warnings.length > 0 ? PARTIAL : 0
 }

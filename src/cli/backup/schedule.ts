@@ -12,7 +12,7 @@ import type { Rados } from '../../librados/mod.ts'
 import { checkSettings, FILE_SETTINGS, isUrl, KEEP_RULES, SERVER_SCHEDULE, SWITCH_SETTINGS } from '../../mon/core/backups/settings.ts'
 import type { ScheduleRow, ScheduleSettings, SettingName } from '../../mon/types.ts'
 import type { Flag } from '../common/declaration.ts'
-import { type CliIo, UsageError } from '../common/io.ts'
+import { type CliIo, pasteable, UsageError } from '../common/io.ts'
 import { REMOTE_FLAGS } from '../common/remote-server.ts'
 import { counted, printable, table } from '../common/text.ts'
 import { backupCommand, KEEP_FLAGS, lines, print, timeText } from './command.ts'
@@ -126,7 +126,11 @@ const ls = backupCommand({
       const verify = settings['verify-every'] ? `every ${settings['verify-every']}` : 'never'
       return [name, printable(settings.target), machine, whenText(settings), keep || 'all', verify, nextText(row)]
     })
-    print(io, schedules, table(['NAME', 'TARGET', 'MACHINE', 'BACKUP', 'KEEP', 'VERIFY', 'NEXT'], rows) + lines(problemLines(schedules)))
+    print(
+      io,
+      schedules,
+      table(['NAME', 'TARGET', 'MACHINE', 'BACKUP', 'KEEP', 'VERIFY', 'NEXT'], rows) + pasteable(io, lines(problemLines(schedules))),
+    )
     return 0
   },
 })
@@ -155,7 +159,7 @@ const check = backupCommand({
         `warning: the backup folder ${printable(target)} may lack its disk, because ${why}; if it belongs on another disk, mount that disk`,
       )
     const usual = `${printable(target)} holds ${counted(backups.length, 'backup')}, and none is waiting for a restore`
-    print(io, { name, other_stores: messages }, lines(messages.length > 0 ? messages : [usual]))
+    print(io, { name, other_stores: messages }, pasteable(io, lines(messages.length > 0 ? messages : [usual])))
     return 0
   },
 })
@@ -170,7 +174,7 @@ const run = backupCommand({
     const running = (await scheduleRows(rados)).find((one) => one.name === name)?.running
     await changeSchedule(rados, { op: 'run', name })
     const state = running?.job === 'backup' ? `has been backing up since ${timeText(running.since)}` : 'is due now'
-    print(io, { name }, `schedule '${name}' ${state}; 'sepiola backup history' shows the result\n`)
+    print(io, { name }, pasteable(io, `schedule '${name}' ${state}; 'sepiola backup history' shows the result\n`))
     return 0
   },
 })
@@ -209,7 +213,7 @@ const status = backupCommand({
       return [printable(target || 'unknown'), latest?.id ?? 'none', ...(hasSchedules ? planned : []), attemptText(one)]
     })
     const headers = ['TARGET', 'LATEST BACKUP', ...(hasSchedules ? ['SCHEDULE', 'NEXT'] : []), 'LATEST ATTEMPT']
-    print(io, statuses, table(headers, rows) + lines(problemLines(schedules)))
+    print(io, statuses, table(headers, rows) + pasteable(io, lines(problemLines(schedules))))
     return 0
   },
 })
