@@ -38,8 +38,8 @@ const ALLOWED: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'src/mds/ceph/mount/mount.ts': 1,
     'src/mon/core/recovery/service.ts': 1,
   },
-  'The match decides nothing. It finds the commands that a message quotes, and completes their arguments.': {
-    'src/base/text/quoted-commands.ts': 1,
+  'The match decides nothing. It finds the commands that a message quotes, and completes them.': {
+    'src/base/text/quoted-commands.ts': 2,
     'src/mon/core/backups/commands.ts': 1,
   },
   'The writer and the reader share one constant.': {
