@@ -41,6 +41,7 @@ import { type ClusterConnectOptions, Connections } from './connections.ts'
 import { type InlineListeners, inlineRunner, isInlineRunner } from './daemons/inline-runner.ts'
 import { processRunner } from './daemons/process-runner.ts'
 import { healNetwork, type Runner, stopAll } from './daemons/runner.ts'
+import { hasBeenReady } from './daemons/server-notice.ts'
 import { checkDashboard, chooseSettings, type DashboardAccess, discardDamagedSettings } from './dashboard/settings.ts'
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type Variables, variablesOf } from './environment.ts'
@@ -70,7 +71,7 @@ import { startCluster } from './startup/startup.ts'
 import { allActive, type ClusterStatus, withFaults } from './startup/status.ts'
 import type { StartingCluster, StartupResult } from './startup/types.ts'
 import { upgradeClusterImages } from './startup/upgrade-images.ts'
-import { emitWarning, healthAtStart, warnAboutStartup } from './startup/warnings.ts'
+import { emitWarning, healthAtStart, warnAboutStartup, warnAboutUpgrade } from './startup/warnings.ts'
 import type { ClusterState } from './state-file/cluster-state.ts'
 import { type HealthOptions, type WaitOptions, waitForClean, waitForHealth } from './waiting.ts'
 
@@ -247,6 +248,7 @@ export class Cluster implements AsyncDisposable {
       cluster.startedInMs = performance.now() - startedAt
       cluster.startedHealth = healthAtStart(result)
       warnAboutStartup(starting, result, options.onWarning ?? emitWarning)
+      if (profile.reportsUpgrade) warnAboutUpgrade(result, options.onWarning ?? emitWarning)
       keepCompiledCode()
       return cluster
     } catch (error) {
@@ -276,7 +278,9 @@ export class Cluster implements AsyncDisposable {
   async #startDashboard(options: ClusterOptions, started: Promise<void>): Promise<void> {
     const { dashboard, log = silentLogger, onWarning = emitWarning } = options
     if (!dashboard) return
-    const served = { dir: this.dir, runner: this.#runner, layout: this.#layout, log, started }
+    const { notice } = this.#profile
+    const isGatewayStarting = (): boolean => notice !== undefined && !hasBeenReady(notice)
+    const served = { dir: this.dir, runner: this.#runner, layout: this.#layout, log, started, isGatewayStarting }
     try {
       if (this.#profile.discardsDamagedSettings) discardDamagedSettings(this.dir, onWarning)
       this.#dashboard = await launchDashboard(served, await chooseSettings(this.dir, this.layout, dashboard === true ? {} : dashboard))

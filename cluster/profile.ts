@@ -15,6 +15,8 @@ export interface Profile extends InlineSettings {
   readonly awaitsSetup: boolean
   /** Whether the dashboard's settings are discarded if they are damaged. Otherwise the dashboard does not start. */
   readonly discardsDamagedSettings: boolean
+  /** Whether the start warns about an upgrade that has not been finalized. */
+  readonly reportsUpgrade?: boolean
   /** The time after which an unused connection for commands is closed. By default it stays open. */
   readonly adminKeptMs?: number
 }

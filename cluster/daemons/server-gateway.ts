@@ -13,7 +13,7 @@ import type { OSDMap } from '../../src/maps/mod.ts'
 import type { Front, Rgw } from '../../src/rgw/mod.ts'
 import { isOfGateway } from './availability.ts'
 import type { RunningDaemon } from './running-daemon.ts'
-import { hasAnyFailed, readNotice } from './server-notice.ts'
+import { hasAnyFailed, noteReady, readNotice } from './server-notice.ts'
 
 export interface ServerGatewayHost {
   readonly dir: string
@@ -145,6 +145,7 @@ export class ServerGateway implements RunningDaemon {
     if (this.#host.front.threads.isFirst) this.#started.resolve()
     await daemon.inside.rgw?.whenReady()
     this.#hasBeenReady = true
+    noteReady(this.#host.notice)
     this.#started.resolve()
     return new Promise((resolve) => (this.#giveUp = resolve))
   }

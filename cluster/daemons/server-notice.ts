@@ -4,8 +4,8 @@ import type { Outage } from '../../src/base/causes.ts'
 import { jsonOrUndefined } from '../../src/base/mod.ts'
 
 const JSON_BYTES_MAX = 16_384
-/** The length of the JSON, and the number of uses, and whether any daemon has ever failed. */
-const HEADER_BYTES = 12
+/** The length of the JSON, the number of uses, whether any daemon has ever failed, and whether the gateway has ever been ready. */
+const HEADER_BYTES = 16
 
 export const newNotice = (): SharedArrayBuffer => new SharedArrayBuffer(HEADER_BYTES + JSON_BYTES_MAX)
 
@@ -32,6 +32,11 @@ const failedIn = (notice: SharedArrayBuffer): Int32Array => new Int32Array(notic
 /** The server writes no outages before it has started, so its gateway needs this to tell a failed start from a slow start. */
 export const noteFailure = (notice: SharedArrayBuffer): void => void Atomics.store(failedIn(notice), 0, 1)
 export const hasAnyFailed = (notice: SharedArrayBuffer): boolean => Atomics.load(failedIn(notice), 0) === 1
+
+const readyIn = (notice: SharedArrayBuffer): Int32Array => new Int32Array(notice, 12, 1)
+/** The gateway stores the root key before it is ready, so the dashboard needs this to tell a wrong key from a slow start. */
+export const noteReady = (notice: SharedArrayBuffer): void => void Atomics.store(readyIn(notice), 0, 1)
+export const hasBeenReady = (notice: SharedArrayBuffer): boolean => Atomics.load(readyIn(notice), 0) === 1
 
 const usesIn = (notice: SharedArrayBuffer): Int32Array => new Int32Array(notice, 4, 1)
 export const usesOf = (notice: SharedArrayBuffer): number => Atomics.load(usesIn(notice), 0)

@@ -16,6 +16,8 @@ export interface ServedCluster {
   layout(): ClusterLayout
   /** Resolves when the startup of the daemons has ended. Until then, the S3 users may be missing or have outdated keys. */
   readonly started?: Promise<void> | undefined
+  /** A server's startup does not wait long for its gateway, which may therefore not have stored the root key yet. */
+  readonly isGatewayStarting?: (() => boolean) | undefined
 }
 
 export interface DashboardServerOptions {

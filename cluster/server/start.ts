@@ -46,6 +46,7 @@ const SERVER_PROFILE: Profile = {
   // A server prints its gateway's warnings itself.
   awaitsSetup: false,
   discardsDamagedSettings: true,
+  reportsUpgrade: true,
   // An open connection is pinged, and keeps the service secrets rotating, so an idle server has none.
   adminKeptMs: 10_000,
 }

@@ -1,4 +1,5 @@
 // The warnings about a cluster that has started with missing daemons, without a quorum, or without HEALTH_OK.
+import type { Replies } from '../../src/base/commands/replies.ts'
 import { isInterruption, logFailure, processLog } from '../../src/base/mod.ts'
 import { type AdviceContext, describeMissing, namesOf } from './missing-daemons.ts'
 import { allActive, describe } from './status.ts'
@@ -37,4 +38,12 @@ export function warnAboutStartup(
   if (!status) warn(`${waiting}; this machine's daemons are running and will serve requests as soon as there is a quorum`)
   else if (isOutdated({ status, missing })) warn(`the cluster is up${without}, but its status does not show this yet`)
   else if (without || status.health.status !== 'HEALTH_OK') warn(`the cluster is up${without}: ${describe(status)}`)
+}
+
+export function warnAboutUpgrade({ status }: StartupResult, warn: (text: string) => void): void {
+  // The public type omits this part of the reply.
+  if ((status as Replies['status'] | undefined)?.upgrade?.finalized !== false) return
+  warn(
+    "the upgrade is not finalized, so some new features are off, and the previous release can still run this server. When you no longer need to go back, run 'sepiola upgrade finalize'",
+  )
 }

@@ -34,6 +34,7 @@ export class ClusterHost implements ServedCluster {
   readonly log: Logger
   readonly layout: () => ClusterLayout
   readonly started: ServedCluster['started']
+  readonly isGatewayStarting: ServedCluster['isGatewayStarting']
   readonly commands: CommandRunner
   readonly settings: HostSettings
   readonly #stopping = new AbortController()
@@ -52,6 +53,7 @@ export class ClusterHost implements ServedCluster {
     this.log = cluster.log
     this.layout = cluster.layout
     this.started = cluster.started
+    this.isGatewayStarting = cluster.isGatewayStarting
   }
 
   /** Returns a getter for the current certificate of the S3 endpoint, or undefined for HTTP. */

@@ -1,9 +1,11 @@
 // `backup restore`: checks that nothing would be overwritten, and then runs the steps of each kind of data. Damage in the repository costs
 // only the items that need it. The monitors record the progress, so the same command continues after a crash.
+
 import { hash } from 'node:crypto'
 import { isInterruption, logFailure, processLog, SepiolaError } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { absent, isDamage, lostIfDamaged } from './errors.ts'
+import { notesAtRestore } from './inventory/survey.ts'
 import { chooseAmong, describeSelection, type ReadOptions, readContext, reportLacking, reportMissing, someOf } from './reading.ts'
 import type { RepositoryLock } from './repository/lock.ts'
 import type { ManifestEntry, Repository } from './repository/repository.ts'
@@ -138,7 +140,8 @@ async function restore(repository: Repository, rados: Rados, options: RestoreOpt
   if (begun.size > 0) context.note(`continuing a restore that was interrupted at ${running}`)
   for (const newer of selection ? [] : backups)
     if (newer.damage && newer.id > id) context.note(`the newer backup ${newer.id} cannot be read: ${newer.damage}`)
-  for (const text of manifest.notes) context.note(`when the backup was created: ${text}`)
+  for (const note of manifest.notes)
+    for (const text of await notesAtRestore(rados, note)) context.note(`when the backup was created: ${text}`)
   // A finished step does not run again, but its result is still partial.
   for (const item of lostEarlier) context.lost(item)
   if (lock) {

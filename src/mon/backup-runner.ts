@@ -31,7 +31,9 @@ export interface BackupProgram {
   /** @param key the manager's key, with which the job connects. A machine that has joined with a token has no admin key. */
   start(job: Job, key: Uint8Array): RunningJob
   /** Set in a server: the schedule of its variables, if they define one. */
-  readonly declared?: { readonly settings: ScheduleSettings | undefined } | undefined
+  readonly declared?:
+    | { readonly settings: ScheduleSettings | undefined; readonly onRemoved?: (settings: ScheduleSettings) => void }
+    | undefined
 }
 
 export interface BackupRunnerHost {
@@ -123,8 +125,13 @@ export class BackupRunner {
   }
 
   #declare(settings: ScheduleSettings | undefined): void {
-    const isStored = this.#host.service.committed.schedules.some(({ name }) => name === SERVER_SCHEDULE)
-    if (settings || isStored) this.#send({ op: 'declare', settings })
+    const stored = this.#host.service.committed.schedules.find(({ name }) => name === SERVER_SCHEDULE)
+    if (stored && !settings) {
+      this.#declared?.onRemoved?.(stored.settings)
+      // The removal may be retried, but it is reported once.
+      this.#declared = { settings }
+    }
+    if (settings || stored) this.#send({ op: 'declare', settings })
     else this.#declared = undefined
   }
 

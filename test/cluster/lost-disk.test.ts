@@ -249,3 +249,33 @@ test.each([
   )
   await eventually(() => expect(server.errors()).toContain(`${reason}; if it belongs on another disk, mount that disk`))
 })
+
+test('a backup by hand refuses a disk that vanished during the first backup, and its advice works when pasted', async () => {
+  await using _server = await runServer(at('data'), {})
+  const { ok, attempt } = commandsOf('data')
+  const status = { repository: 'first', target: at('backups'), state: 'unfinished', attempted: new Date().toISOString() }
+  await ok('config-key', 'set', 'backup/status/first', JSON.stringify(status))
+  mkdirSync(at('backups'))
+  const { code, stderr } = await attempt('backup', 'create', at('backups'), '--passphrase-file', at('passphrase'))
+  expect([code, readdirSync(at('backups'))]).toEqual([1, []])
+  const advice = /sepiola backup create .* --new-repository/.exec(stderr)?.[0]
+  expect(await paste(`${advice} --dir '${at('data')}'`)).toMatchObject({ code: 0 })
+})
+
+test("a server's restore names its schedule only if it is missing, and a start that removes the schedule warns", async () => {
+  const variables = scheduled({ SEPIOLA_BACKUP_EVERY: '1d' })
+  const { ok, attempt, nextBackup } = commandsOf('data')
+  const restore = () => attempt('backup', 'restore', at('backups'), '--passphrase-file', at('passphrase'), '--dry-run')
+  {
+    await using _server = await runServer(at('data'), variables)
+    await nextBackup()
+    const { stdout, stderr } = await restore()
+    expect([stdout, stderr]).toEqual([expect.stringMatching(/:\n {2}S3 users and settings\n$/), expect.not.stringContaining('schedule')])
+  }
+  await using server = await runServer(at('data'), { SEPIOLA_BACKUP_PASSPHRASE_FILE: at('passphrase') })
+  await eventually(async () => expect(await ok('backup', 'schedule', 'ls', '--format', 'json')).toBe('[]\n'))
+  await eventually(() =>
+    expect(server.errors()).toMatch(/makes no more backups.*SEPIOLA_BACKUP_TARGET, SEPIOLA_BACKUP_PASSPHRASE_FILE, SEPIOLA_BACKUP_EVERY/),
+  )
+  expect((await restore()).stderr).toContain('start the server with its SEPIOLA_BACKUP_ variables')
+})

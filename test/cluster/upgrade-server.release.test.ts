@@ -57,6 +57,7 @@ test.skipIf(previous.whyNot)(
     await underLoad(() => sendS3(target(), 'PUT', '/large'))
     await restart('new', 'SIGTERM')
     expect(await format()).toBe(NEWEST_FORMAT - 1)
+    expect(server.errors()).toContain('upgrade finalize')
     await restart('old', 'SIGTERM')
     // Each release must also replay the log that the other has left.
     await restart('new', 'SIGKILL')
@@ -93,6 +94,8 @@ test('a server of format 3 is upgraded directly, and keeps its objects', async (
     for (const [path, content] of objects) expect((await sendS3(target(), 'GET', path)).body.equals(content), path).toBe(true)
   }
   await restartAndRead()
+  expect(server.errors()).toContain('the upgrade is not finalized')
   await expect.poll(() => commandsInside(['upgrade', 'finalize', '--dir', dir]), { interval: 500 }).toMatchObject({ code: 0 })
   await restartAndRead()
+  expect(server.errors()).not.toContain('finalize')
 })

@@ -36,11 +36,13 @@ function Deed({ row }: { row: ActivityRow }) {
   const { kind, effect, operation, count, bucket, keys, folder, names = {} } = row
   const failure = text.failures[kind]
   const path = keys.length === 1 ? keys[0] : folder
-  const known = Object.hasOwn(text.operations, operation) ? text.operations[operation] : undefined
   const isSignIn = operation === 'SignIn'
   const others = Object.entries(names).filter(([, value]) => value !== bucket)
   const subjectAt = operation.endsWith('Policy') ? others.findIndex(([name]) => /^polic/i.test(name)) : 0
   const subject = bucket === undefined ? others.splice(Math.max(subjectAt, 0), 1)[0]?.[1] : path ? `${bucket}/${path}` : bucket
+  const usual = Object.hasOwn(text.operations, operation) ? text.operations[operation] : undefined
+  // The subject of a new key is the key itself, or else its bucket or user.
+  const known = operation === 'AddServiceAccount' && subject && subject !== names['accessKey'] ? text.createdKeyFor : usual
   const isRepeated = count > 1 && (!effect || keys.length === 1)
   return (
     <div>

@@ -13,6 +13,7 @@ import { answerWithin, READ_MS } from '../timeouts.ts'
 import { withStore } from './store.ts'
 
 const ACCESS_KEY_MAX = 128
+const STARTING = 'the cluster is still starting; try again in a moment'
 
 export interface SignedInUser extends KeyHolder {
   /** The key has all permissions of its user: it belongs to neither a subuser nor a service account. */
@@ -55,16 +56,26 @@ function withAdvice(error: unknown): never {
   throw new HttpError(error.status, `${error.message}. An administrator can sign in with the dashboard password`)
 }
 
+function isRootKey(host: ClusterHost, { accessKeyId, secretAccessKey }: UserKey): boolean {
+  const { s3 } = host.layout()
+  return accessKeyId === s3.accessKeyId && isSameSecret(s3.secretAccessKey.trim(), secretAccessKey.trim())
+}
+
 /** @param visitor describes a caller who has not signed in. @throws HttpError 401, 503, 504. */
 export async function identityOf(host: ClusterHost, typed: UserKey, visitor?: { party: string; notes: RequestNotes }): Promise<Identity> {
   if (visitor) visitor.notes.accessKey = typed.accessKeyId.slice(0, ACCESS_KEY_MAX) || undefined
   if (host.layout().rgws.length === 0) throw wrongKey()
-  await answerWithin(READ_MS, 'the cluster is still starting; try again in a moment', host.signal, async () => host.started)
+  await answerWithin(READ_MS, STARTING, host.signal, async () => host.started)
+  // Any other key gets its 401, which counts against the limit of wrong attempts.
+  const isEarly = host.isGatewayStarting?.() === true && isRootKey(host, typed)
   const { user, requester, isOwnKey, secret } = await withStore(
     host,
     (store) => userOf(store, typed, visitor?.notes),
     visitor?.party,
-  ).catch(withAdvice)
+  ).catch((error: unknown) => {
+    if (isEarly && error instanceof HttpError && error.status === 401) throw new HttpError(503, STARTING)
+    return withAdvice(error)
+  })
   const key = { ...typed, secretAccessKey: secret }
   const { uid, displayName } = user
   // A user can create keys, so they count as one party. The root user's keys are those of different programs and people.

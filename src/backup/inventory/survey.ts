@@ -2,6 +2,8 @@
 // because its failure does not show that the source lacks the kind.
 import { SepiolaError } from '../../base/mod.ts'
 import { knownUnreadable } from '../../librados/unreadable.ts'
+import { SERVER_SCHEDULE } from '../../mon/core/backups/settings.ts'
+import { scheduleRows } from '../status.ts'
 import { adviceOn, INVENTORY, type KindId } from './kinds.ts'
 import * as monitors from './monitor-state.ts'
 import * as pools from './pool-contents.ts'
@@ -62,6 +64,24 @@ const omission = (id: KindId, names: string, isData = false): Omission => ({
 export const backupNote = ({ subject, advice }: Omission): string => `not in the backup: ${subject}; ${advice}`
 /** Returns the note for a kind that a backup walks past. @param place such as 'pool rbd'. */
 export const notInBackup = (id: KindId, place: string): string => backupNote(omission(id, place))
+
+/** Returns what a restore says for a backup's note. It omits the schedules that the cluster has already, as a new server does. */
+export async function notesAtRestore(rados: Source['rados'], note: string): Promise<string[]> {
+  // A backup stores its notes only as text.
+  const [start = '', end = ''] = notInBackup('schedules', '\n').split('\n')
+  if (!note.startsWith(start) || !note.endsWith(end)) return [note]
+  const present = (await scheduleRows(rados)).map(({ name }) => name)
+  const lacking = note
+    .slice(start.length, -end.length)
+    .split(', ')
+    .filter((name) => !present.includes(name))
+  const others = lacking.filter((name) => name !== SERVER_SCHEDULE)
+  const ofServer = "not in the backup: the server's backup schedule; start the server with its SEPIOLA_BACKUP_ variables"
+  return [
+    ...(others.length < lacking.length ? [ofServer] : []),
+    ...(others.length > 0 ? [notInBackup('schedules', others.join(', '))] : []),
+  ]
+}
 
 /** The first names of a kind that have been found. */
 interface Tally {

@@ -8,6 +8,7 @@ import { type Connection, monitorsOf } from './monitors.ts'
 import { decodeValue, RECORD_VERSION } from './records.ts'
 
 const SECTION = 'pools/client-keys'
+export const CLIENT_KEYS_STEP = 'client keys'
 
 export const isClient = (name: string): boolean =>
   name.startsWith('client.') && name !== 'client.admin' && !name.startsWith('client.rgw.') && !name.startsWith(machineEntity(''))
@@ -28,7 +29,7 @@ export async function captureClientKeys(context: CaptureContext): Promise<void> 
 
 export function planClientKeys(context: RestoreContext): RestoreStep[] {
   return context.sections(SECTION).map((section) => ({
-    name: 'client keys',
+    name: CLIENT_KEYS_STEP,
     conflicts: async () => false,
     async run() {
       const onGap = ({ error }: Gap): void => context.lost({ name: 'some client keys', reason: error.message })

@@ -187,6 +187,8 @@ async function planUsers(context: RestoreContext, pools: TargetPools): Promise<R
   }
 }
 
+export const POOL_QUOTAS_STEP = 'quotas of the S3 pools'
+
 async function plan(context: RestoreContext): Promise<RestoreStep[]> {
   const [saved] = context.sections(POOLS)
   const type = context.selection?.type
@@ -194,7 +196,7 @@ async function plan(context: RestoreContext): Promise<RestoreStep[]> {
   const pools = new TargetPools(context, saved)
   if (type) return type === 'bucket' ? planBucket(context, pools) : type === 'users' ? [await planUsers(context, pools)] : []
   const quotas: RestoreStep = {
-    name: 'quotas of the S3 pools',
+    name: POOL_QUOTAS_STEP,
     conflicts: async () => false,
     run: () => pools.withEach((pool) => restoreQuotas(context, pool, pool.name)),
   }

@@ -99,7 +99,7 @@ export interface Status {
   readonly fsmap: { readonly by_rank: readonly { readonly name: string; readonly status: string }[]; readonly 'up:standby': number }
   readonly servicemap: ServiceMap
   readonly progress_events?: Table<{ readonly message: string }>
-  readonly upgrade?: Partial<Numbers<'newest_format'>> | undefined
+  readonly upgrade?: Partial<Pick<UpgradeSurvey, 'newest_format' | 'finalized'>> | undefined
 }
 
 interface Health {

@@ -11,7 +11,7 @@ import { bytesText, counted, table } from '../common/text.ts'
 import { backupCommand, DRY_RUN, KEEP_FLAGS, lines, print, reporter, TARGET } from './command.ts'
 import { attemptRecorder, outcomeOf } from './history.ts'
 import { otherStoreMessages } from './other-stores.ts'
-import { loadBackups, missingRepository, READING_FLAGS, REPOSITORY_FLAGS, withRepository } from './repository.ts'
+import { checkNeverUsed, loadBackups, READING_FLAGS, REPOSITORY_FLAGS, withRepository, withTarget } from './repository.ts'
 
 const RULES = ['last', 'daily', 'weekly', 'monthly'] as const
 
@@ -66,9 +66,8 @@ const create = backupCommand({
     }
     const manifest = await withRepository(target, flags, io, run, {
       async check(location) {
-        const earlier = await statusesAt(rados, location)
-        if (earlier.some(({ latest }) => latest) && !flags['new-repository']) throw missingRepository(location)
-        for (const status of earlier) await forgetStatus(rados, status)
+        if (!flags['new-repository']) await checkNeverUsed(rados, location, flags)
+        for (const status of await statusesAt(rados, location)) await forgetStatus(rados, status)
       },
       async onError(location, error) {
         await record(location, io.signal.aborted ? { state: 'stopped' } : failureOf(error))
@@ -85,7 +84,7 @@ const create = backupCommand({
         `created backup ${manifest.id}: read ${bytesText(manifest.bytesRead)}, wrote ${bytesText(manifest.bytesWritten)}`,
         ...(lacking > 0 ? [`INCOMPLETE: the backup lacks the current state of ${counted(lacking, 'unreadable item')}`] : []),
         ...(unreadable.some(({ copy }) => copy !== 'none')
-          ? [pasteable(io, "'sepiola backup restore TARGET --damaged' repairs the cluster from its backups")]
+          ? [pasteable(io, withTarget(target, flags, "'sepiola backup restore TARGET --damaged' repairs the cluster from its backups"))]
           : []),
       ]),
     )
@@ -146,7 +145,7 @@ const verify = backupCommand({
     const advice = flags.repair ? repaired : "damage found; run 'sepiola backup verify --repair', and then 'sepiola backup create'"
     const verdicts = backups.map(({ id, damaged }) => `backup ${id}: ${damaged.length === 0 ? 'ok' : `DAMAGED: ${damaged.join(', ')}`}`)
     const intact = `no damage found in ${bytesText(bytes)}${backups.length === 0 ? ', but the repository contains no finished backup' : ''}`
-    print(io, { ok, ...report }, lines([...problems, ...verdicts, ok ? intact : pasteable(io, advice)]))
+    print(io, { ok, ...report }, lines([...problems, ...verdicts, ok ? intact : pasteable(io, withTarget(target, flags, advice))]))
     // The command needs no cluster. If there is one, its `backup status` shows the result.
     if (flags['as-of'] === undefined) {
       const damage = damageIn(flags.repair ? { backups, problems: [] } : report)

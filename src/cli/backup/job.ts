@@ -1,7 +1,7 @@
 // The jobs of a backup schedule: a backup, a prune or a verification. Each runs in a process of its own (cluster/daemons/backup-main.ts).
 import type { JobContext } from '../../../cluster/daemons/backup-main.ts'
 import { allKinds, createBackup, damageIn, pruneBackups, type Repository, unreadableText, verifyBackups } from '../../backup/mod.ts'
-import { recordDamage, statusesAt } from '../../backup/status.ts'
+import { recordDamage } from '../../backup/status.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { withRepositoryOf } from '../../mon/core/backups/commands.ts'
 import { KEEP_RULES } from '../../mon/core/backups/settings.ts'
@@ -11,7 +11,7 @@ import { counted, printable } from '../common/text.ts'
 import { outcomeOf } from './history.ts'
 import { recordOtherStores } from './other-stores.ts'
 import { checkPlaces } from './places.ts'
-import { missingRepository, scheduleFlags, withRepository } from './repository.ts'
+import { checkNeverUsed, scheduleFlags, withRepository } from './repository.ts'
 
 const NAMED_ITEMS_MAX = 20
 
@@ -61,16 +61,15 @@ const verify: Work = async (repository, _job, { rados, signal }) => {
 }
 
 export async function runJob(job: Job, context: JobContext, io: CliIo): Promise<Outcome> {
-  const { kind, settings, latest } = job
+  const { kind, settings } = job
   const { rados, dir, warn, onProgress } = context
   checkPlaces(settings, dir, (name) => `the schedule's ${name}`)
   const work = { backup, prune, verify }[kind]
-  return withRepository(settings.target, scheduleFlags(settings), { ...io, err: warn }, (repository) => work(repository, job, context), {
+  const flags = scheduleFlags(settings)
+  return withRepository(settings.target, flags, { ...io, err: warn }, (repository) => work(repository, job, context), {
     holder: `schedules-of-${rados.fsid}`,
     onProgress,
-    async check(location) {
-      if (latest || (await statusesAt(rados, location)).length > 0) throw missingRepository(location)
-    },
+    check: (location) => checkNeverUsed(rados, location, flags),
   }).catch((cause: Error) => {
     throw new Error(withRepositoryOf(settings, cause.message), { cause })
   })

@@ -3,11 +3,14 @@
 import { setMaxListeners } from 'node:events'
 import { dirname, resolve } from 'node:path'
 import type { ManifestEntry, Repository, Target } from '../../backup/mod.ts'
+import { scheduleRows, statusesAt } from '../../backup/status.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { countBuffers, limitYoungGeneration } from '../../env/node/heap.ts'
 import { createNodeEnv } from '../../env/node/mod.ts'
-import { isUrl, s3PlaceOf, TARGET_FORMS } from '../../mon/core/backups/settings.ts'
+import type { Rados } from '../../librados/mod.ts'
+import { withRepositoryOf } from '../../mon/core/backups/commands.ts'
+import { isUrl, locationOf, s3PlaceOf, TARGET_FORMS } from '../../mon/core/backups/settings.ts'
 import type { ScheduleSettings } from '../../mon/types.ts'
 import { bucketInHost, S3Client } from '../../s3/client/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
@@ -37,6 +40,7 @@ export const READING_FLAGS = {
 }
 export type RepositoryFlags = RemoteFlags & {
   readonly 'passphrase-file'?: string | undefined
+  readonly 'credentials-file'?: string | undefined
   readonly 'as-of'?: string | undefined
   readonly 'new-repository'?: boolean | undefined
 }
@@ -52,6 +56,22 @@ export function scheduleFlags(settings: ScheduleSettings): RepositoryFlags {
     'virtual-hosted': isHosted === undefined ? undefined : true,
     'requester-pays': isPaid === undefined ? undefined : true,
   }
+}
+
+/** Completes the `backup` commands that a message quotes with the target and its flags. They then work in any folder. */
+export function withTarget(target: string, flags: RepositoryFlags, message: string): string {
+  const path = (file: string | undefined): string | undefined => (file === undefined || file === '-' ? file : resolve(file))
+  const settings = {
+    target: isUrl(target) ? target : resolve(target),
+    'passphrase-file': path(flags['passphrase-file']),
+    'credentials-file': path(flags['credentials-file']),
+    profile: flags.profile,
+    region: flags.region,
+    ca: path(flags.ca),
+    'virtual-hosted': flags['virtual-hosted'] ? 'on' : undefined,
+    'requester-pays': flags['requester-pays'] ? 'on' : undefined,
+  }
+  return withRepositoryOf(settings, message)
 }
 
 async function passphraseOf(file: string | undefined, io: CliIo): Promise<string> {
@@ -80,12 +100,16 @@ function cutoffAfter(interrupt: AbortSignal): () => AbortSignal {
 export const loadBackups = () => import('../../backup/mod.ts')
 
 /** A new key file would hide the deleted one, and the command would look like a success. @throws SepiolaError ENOENT. */
-async function checkNotDeleted(target: Target): Promise<void> {
+async function checkNotDeleted(target: Target, flags: RepositoryFlags): Promise<void> {
   const why = await (await loadBackups()).Repository.whyHidden(target)
   if (why)
     throw new SepiolaError(
       'ENOENT',
-      `the backups in ${target.location} have been deleted, but ${why}. For new backups, choose another folder, or run 'sepiola backup create --new-repository'`,
+      withTarget(
+        target.location,
+        flags,
+        `the backups in ${target.location} have been deleted, but ${why}. For new backups, choose another folder, or run 'sepiola backup create --new-repository'`,
+      ),
     )
 }
 
@@ -128,12 +152,18 @@ export function reporting(target: Target, onProgress: () => void): Target {
   return { ...target, list: watch(target.list), read: watch(target.read), write: watch(target.write), remove: watch(target.remove) }
 }
 
-/** The empty mount point of a missing disk looks like a new folder. */
-export const missingRepository = (location: string): SepiolaError =>
-  new SepiolaError(
-    'ENOENT',
-    `the earlier backups of this cluster are no longer in ${location}; mount their disk, or start again with 'sepiola backup create --new-repository'`,
-  )
+/**
+ * Refuses a new repository where the cluster has had one, even if no backup was finished in it: the empty mount point of a missing disk
+ * looks like a new folder.
+ * @throws SepiolaError ENOENT, EBADMSG.
+ */
+export async function checkNeverUsed(rados: Pick<Rados, 'monCommand'>, location: string, flags: RepositoryFlags): Promise<void> {
+  const isUsed =
+    (await statusesAt(rados, location)).length > 0 ||
+    (await scheduleRows(rados)).some(({ settings, latest }) => latest && locationOf(settings.target) === location)
+  const message = `the earlier backups of this cluster are no longer in ${location}; mount their disk, or start again with 'sepiola backup create --new-repository'`
+  if (isUsed) throw new SepiolaError('ENOENT', withTarget(location, flags, message))
+}
 
 export interface Creation {
   /** A missing repository is created once this function has succeeded. */
@@ -164,7 +194,7 @@ export async function withRepository<T>(
     const passphrase = await passphraseOf(flags['passphrase-file'], io)
     if (creation) warnOfPlaceholders(io, { 'the passphrase': passphrase })
     if (!creation || (await Repository.exists(target))) return await action(await Repository.open(env, target, passphrase))
-    if (!flags['new-repository']) await checkNotDeleted(target)
+    if (!flags['new-repository']) await checkNotDeleted(target, flags)
     await creation.check(target.location)
     const repository = await Repository.create(env, target, passphrase)
     io.err(`created a new repository in ${target.location}; keep the passphrase safe, because nothing can be restored without it`)
@@ -196,7 +226,7 @@ export async function checkRepository(
   try {
     if (await Repository.exists(target))
       return await (await Repository.open(env, target, await passphraseOf(flags['passphrase-file'], io))).manifests('backups')
-    await checkNotDeleted(target)
+    await checkNotDeleted(target, flags)
     await creation?.check(target.location).then(() => Repository.checkEmpty(target))
     return undefined
   } finally {

@@ -96,15 +96,16 @@ export const restore = backupCommand({
       )
 
     const { onNote, warn, show } = reporter(io)
-    const { allKinds, restoreBackup } = await loadBackups()
-    const { id, steps, lost } = await withRepository(target, flags, io, async (repository) => {
+    const { allKinds, restoreBackup, CLIENT_KEYS_STEP, POOL_QUOTAS_STEP } = await loadBackups()
+    const { id, steps, lost, isServer } = await withRepository(target, flags, io, async (repository) => {
       const rados = await connect()
       const waiting = selection || dryRun ? [] : await waitingSchedules(rados)
+      const rootUser = rootUserIn(globals.dir, rados.fsid)
       const report = await restoreBackup(repository, rados, {
         kinds: allKinds,
         id: flags.backup,
         selection,
-        rootUser: rootUserIn(globals.dir, rados.fsid),
+        rootUser,
         setsAside: flags['set-aside'],
         dryRun,
         signal: io.signal,
@@ -114,15 +115,17 @@ export const restore = backupCommand({
       })
       // Until their next backup, this cluster's latest backup is one without the restored data.
       for (const { name } of waiting) await changeSchedule(rados, { op: 'run', name })
-      return report
+      return { ...report, isServer: rootUser !== undefined }
     })
+    // Every restore has these steps, and the operator of a server works with neither RADOS keys nor pools.
+    const listed = steps.filter((step) => !(isServer && (step === CLIENT_KEYS_STEP || step === POOL_QUOTAS_STEP)))
     const isPartial = lost.length > 0
     print(
       io,
       { id, dry_run: dryRun, restored: steps, complete: !isPartial, not_restored: lost },
       lines([
         `${dryRun ? 'would restore' : 'restored'}${isPartial ? ' in part' : ''} from backup ${id}:`,
-        ...steps.map((step) => `  ${printable(step)}`),
+        ...listed.map((step) => `  ${printable(step)}`),
         ...(isPartial ? [`INCOMPLETE: the warnings name ${counted(lost.length, 'item')}; an earlier backup may have intact copies`] : []),
       ]),
     )

@@ -3,7 +3,7 @@
 import { accessSync, constants, existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import type { ManifestEntry } from '../../backup/mod.ts'
-import { backupOverview, changeSchedule, scheduleRows, statusesAt } from '../../backup/status.ts'
+import { backupOverview, changeSchedule, scheduleRows } from '../../backup/status.ts'
 import type { BackupStatus } from '../../backup/status-type.ts'
 import { predecessorsOf, settleOrigin } from '../../backup/succession.ts'
 import { SepiolaError } from '../../base/mod.ts'
@@ -19,7 +19,7 @@ import { backupCommand, KEEP_FLAGS, lines, print, timeText } from './command.ts'
 import { history } from './history.ts'
 import { recordOtherStores } from './other-stores.ts'
 import { checkPlaces, whyUnmounted } from './places.ts'
-import { checkRepository, missingRepository, scheduleFlags } from './repository.ts'
+import { checkNeverUsed, checkRepository, scheduleFlags } from './repository.ts'
 
 /** The releases of earlier formats have no schedules. */
 const SCHEDULES_FORMAT = 4
@@ -60,11 +60,8 @@ const problemLines = (rows: readonly ScheduleRow[]): string[] =>
 
 /** Tries what the first job will do, except that it creates nothing: the daemons may run as another user. */
 async function checkTarget(settings: ScheduleSettings, rados: Rados, io: CliIo): Promise<ManifestEntry[]> {
-  const backups = await checkRepository(settings.target, scheduleFlags(settings), io, {
-    async check(location) {
-      if ((await statusesAt(rados, location)).length > 0) throw missingRepository(location)
-    },
-  })
+  const flags = scheduleFlags(settings)
+  const backups = await checkRepository(settings.target, flags, io, { check: (location) => checkNeverUsed(rados, location, flags) })
   if (isUrl(settings.target)) return backups ?? []
   const folder = existsSync(settings.target) ? settings.target : dirname(settings.target)
   try {

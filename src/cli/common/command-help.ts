@@ -56,7 +56,10 @@ function listed(command: Description): string {
  * Returns the help for one command, for all commands with the given prefix, or for the whole tool. @throws UsageError if nothing matches.
  */
 export function toolHelp(tool: Tool, words: readonly string[]): string {
-  const found = findCommand(tool, words)
+  const longestMatch = findCommand(tool, words)
+  // `health webhook` names a group of commands, and not `health` with an argument.
+  const isGroup = longestMatch?.command.name !== words.join(' ') && tool.commands.some(({ name }) => name.startsWith(`${words.join(' ')} `))
+  const found = isGroup ? undefined : longestMatch
   if (found && !tool.isSmall) return commandHelp(found.command)
   const wanted = found
     ? [found.command]

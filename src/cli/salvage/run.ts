@@ -19,6 +19,7 @@ import { type CommandLine, command, joinValues } from '../common/declaration.ts'
 import { PARTIAL } from '../common/exit-code.ts'
 import { assertEmptyFolder } from '../common/file-tree.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
+import { counted } from '../common/text.ts'
 import { Buckets, type LostVersion, type ReadableVersion } from './buckets.ts'
 import { Content, type Keys } from './content.ts'
 import { ALL_LIST, EXTRAS, Output, PROBLEM_LIST } from './output.ts'
@@ -254,7 +255,7 @@ async function salvage({ given, out, ofClients }: ReturnType<typeof requestOf>, 
   const rest = `; ${unverified} unverified, ${partial} partial, ${unreadable} unreadable; see ${join(out, PROBLEM_LIST)}`
   io.out(
     io.format === 'plain'
-      ? `wrote ${complete} complete objects to ${out}${isComplete ? '' : rest}\n`
+      ? `wrote ${counted(complete, 'complete object')} to ${out}${isComplete ? '' : rest}\n`
       : `${JSON.stringify({ ...counts, damage })}\n`,
   )
   return isComplete ? 0 : PARTIAL

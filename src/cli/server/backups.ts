@@ -4,6 +4,7 @@ import type { ServerBackups } from '../../../cluster/internal.ts'
 import { checkSettings, FILE_SETTINGS, isUrl, SETTING_NAMES, SWITCH_SETTINGS } from '../../mon/core/backups/settings.ts'
 import type { ScheduleSettings, SettingName } from '../../mon/types.ts'
 import { checkPlaces } from '../backup/places.ts'
+import { UsageError } from '../common/io.ts'
 import { secretPath } from '../common/secret-path.ts'
 import type { Variables } from './variables.ts'
 
@@ -11,7 +12,10 @@ const START = 'BACKUP_'
 const suffixOf = (name: SettingName): string => name.toUpperCase().replaceAll('-', '_')
 const variableOf = (name: SettingName): string => `SEPIOLA_${START}${suffixOf(name)}`
 
-/** Returns undefined if no variable of a schedule is set. @throws UsageError. */
+export const variablesOf = (settings: Partial<ScheduleSettings>): string[] =>
+  SETTING_NAMES.filter((name) => settings[name] !== undefined).map(variableOf)
+
+/** Returns undefined if the variables ask for no schedule. @throws UsageError. */
 export function scheduleIn(variables: Variables): ScheduleSettings | undefined {
   const given = SETTING_NAMES.flatMap((name) => {
     if (SWITCH_SETTINGS.includes(name)) return variables.isOn(START + suffixOf(name)) ? [[name, 'on']] : []
@@ -20,7 +24,16 @@ export function scheduleIn(variables: Variables): ScheduleSettings | undefined {
     if (FILE_SETTINGS.includes(name)) return [[name, resolve(secretPath(value))]]
     return [[name, name === 'target' && !isUrl(value) ? resolve(value) : value]]
   })
-  return given.length === 0 ? undefined : checkSettings(Object.fromEntries(given), variableOf)
+  // The backup commands read the passphrase file too, so that variable alone asks for no schedule.
+  if (given.every(([name]) => name === 'passphrase-file')) return undefined
+  const settings = Object.fromEntries(given)
+  try {
+    return checkSettings(settings, variableOf)
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+    const asking = variablesOf({ ...settings, 'passphrase-file': undefined })
+    throw new UsageError(`${error.message}; to start without a schedule, unset ${asking.join(', ')}`)
+  }
 }
 
 /** @throws UsageError. */

@@ -21,6 +21,7 @@ import { inspectMachines } from '../lifecycle/machines.ts'
 import { invitationLines, serverHints } from '../lifecycle/ready.ts'
 import { asUsage, checkUsage } from '../settings/check.ts'
 import { SERVER_SYNTAX, type ServerArguments } from './arguments.ts'
+import { droppedSchedule } from './dropped.ts'
 import { isOutage, type Printer, RequestOutput } from './request-output.ts'
 import { type ServerSettings, serverSettings } from './settings.ts'
 
@@ -119,7 +120,7 @@ export async function serveFolder(
   const options = { ...settings.options, log: loggerOf(report, requests), onWarning: warn, signal: io.signal }
   setProcessLog(options.log)
   Object.assign(process.env, settings.exported)
-  declareServerBackups(settings.backups)
+  declareServerBackups({ ...settings.backups, onRemoved: (schedule) => warn(droppedSchedule(schedule)) })
   await using running = await startServer(options, { authorities, gatewayThreads: settings.gatewayThreads }).catch(withOwnFlags)
   const { cluster } = running
   const { invitation, notes } = await inspectMachines(cluster, options.host !== undefined && !onReady, undefined)

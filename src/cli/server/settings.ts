@@ -14,6 +14,7 @@ import { UsageError } from '../common/io.ts'
 import { OFF, ON, toggleFlag, wordsOf } from '../settings/read.ts'
 import { DEFAULT_ADDRESS, folderOf, type ListenAddress, listenAddress, plainOptions, type ServerArguments } from './arguments.ts'
 import { serverBackups } from './backups.ts'
+import { droppedSettings } from './dropped.ts'
 import { surveyServerFolder } from './folder.ts'
 import { warningsAboutFlags } from './minio-flags.ts'
 import { openIdProviders } from './openid.ts'
@@ -210,6 +211,7 @@ export function serverSettings({ flags, args }: ServerArguments, environment: No
     openId: openIdProviders(variables, warnings),
     dashboard,
   } as const
+  if (before && !hasJoined(before)) warnings.push(...droppedSettings(before.s3, options))
   const backups = serverBackups(variables, survey.dataDir, warnings)
   const exported = { ...(plain.setup && variables.namedIn(plain.setup)), ...externalKeyVariables(variables) }
   const gatewayThreads = gatewayThreadsIn(variables)

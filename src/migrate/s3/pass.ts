@@ -171,7 +171,10 @@ export class Pass {
     if (copy.isLatest && !version.isLatest && this.#mode !== 'plan')
       this.#differs(version, 'it is the current version at the target, but not at the source')
     else if (version.isLatest && copy.isOwn && lane.isCovered)
-      this.#differs(version, 'the target has a newer version or delete marker, which this migration did not create')
+      this.#differs(
+        version,
+        'the target has a newer version or delete marker, which a client has written there, or which was copied from another bucket or address',
+      )
     else this.equal++
   }
 

@@ -1,7 +1,7 @@
 // Copies the settings of a bucket. A setting is written only if the target lacks it or still has what this migration wrote, and only in a
 // bucket that held no other data: a lifecycle rule or a policy would otherwise delete or expose objects that the migration did not bring.
 import { hash } from 'node:crypto'
-import { SepiolaError } from '../../base/mod.ts'
+import { jsonOrUndefined, SepiolaError } from '../../base/mod.ts'
 import { bucketPolicyFromMinio } from '../../rgw/for-migration.ts'
 import { isRefusal, isUnanswered, RemoteS3Error } from '../../s3/client/mod.ts'
 import { Refusal, reasonOf } from '../report.ts'
@@ -18,6 +18,15 @@ type Entry = NonNullable<MigrationRecord['settings']>[number]
 
 const digestOf = (text: string | undefined): string => (text === undefined ? '' : hash('sha256', text).slice(0, 32))
 export const plainName = (bucket: string): string => bucket.slice(bucket.indexOf('/') + 1)
+
+/** MinIO returns the actions, resources and principals of a policy in another order each time, which would look like a change. */
+function withSortedLists(policy: string): string {
+  const document = jsonOrUndefined(policy)
+  if (document === undefined) return policy
+  return JSON.stringify(document, (_name, value: unknown) =>
+    Array.isArray(value) && value.every((one) => typeof one === 'string') ? value.toSorted() : value,
+  )
+}
 
 export class Settings {
   readonly #job: Job
@@ -97,7 +106,7 @@ export class Settings {
     const renamed = text.replace(/(arn:aws:s3::\w{0,64}:)([\w.-]+)(?=["/*])/g, (all, start: string, bucket) =>
       bucket === from ? start + to : all,
     )
-    return this.#source.server === 'MinIO' ? bucketPolicyFromMinio(renamed, this.#target.isCluster) : renamed
+    return this.#source.server === 'MinIO' ? bucketPolicyFromMinio(withSortedLists(renamed), this.#target.isCluster) : renamed
   }
 
   async current(setting: Setting): Promise<string | undefined> {

@@ -104,4 +104,5 @@ export type BucketQuotas = ReadonlyMap<string, Quota | undefined>
 export const isSameVersion = (a: Version, b: Version): boolean =>
   a.mtimeMs === b.mtimeMs && a.isMarker === b.isMarker && a.size === b.size && a.etag === b.etag
 
-export const NOT_OURS = 'the target has a different object with this name, which this migration did not create'
+export const NOT_OURS =
+  'the target has a different object with this name, which a client has written there, or which was copied from another bucket or address; delete it at the target, or migrate to another bucket'

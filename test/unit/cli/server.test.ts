@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { commandHelp } from '../../../src/cli/common/command-help.ts'
 import { parseServerArguments, SERVER_SYNTAX } from '../../../src/cli/server/arguments.ts'
+import { droppedSettings } from '../../../src/cli/server/dropped.ts'
 import { serverSettings } from '../../../src/cli/server/settings.ts'
 import { treeOf, writeDeep } from '../../support/directory-fixtures.ts'
 
@@ -201,11 +202,44 @@ test('the backup variables define a schedule, whose jobs receive the AWS variabl
     environment: { AWS_PROFILE: 'offsite' },
   })
   expect(warnings).toEqual([expect.stringContaining('SEPIOLA_BACKUP_KEEP_DAYS is unknown')])
-  expect(settingsOf('', { ...KEYS, SEPIOLA_BACKUP_PASSPHRASE: 'words' })).toMatchObject({ backups: { settings: undefined }, warnings: [] })
+})
+
+test.each(['SEPIOLA_BACKUP_PASSPHRASE', 'SEPIOLA_BACKUP_PASSPHRASE_FILE'])('%s alone defines no schedule', (name) => {
+  expect(settingsOf('', { ...KEYS, [name]: 'words' })).toMatchObject({ backups: { settings: undefined }, warnings: [] })
+})
+
+test.each<[object, string, Environment, string]>([
+  [{ tls: 'given' }, '--certs-dir @both', {}, '--certs-dir'],
+  [{ setupFile: at('empty') }, '', { SEPIOLA_SETUP_FILE: at('empty') }, 'SEPIOLA_SETUP_FILE'],
+  [{ trustedProxies: ['127.0.0.1'] }, '', { SEPIOLA_TRUSTED_PROXIES: '127.0.0.1' }, 'SEPIOLA_TRUSTED_PROXIES'],
+  [{ corsOrigins: ['https://a.test'] }, '', { MINIO_API_CORS_ALLOW_ORIGIN: 'https://a.test' }, 'MINIO_API_CORS_ALLOW_ORIGIN'],
+  [
+    { openId: [{ configUrl: 'https://a.test', clientId: 'a' }] },
+    '',
+    { [`${SSO}CONFIG_URL`]: 'https://a.test', [`${SSO}CLIENT_ID`]: 'a' },
+    `${SSO}CONFIG_URL`,
+  ],
+  [
+    { webhooks: [{ id: 'A' }, { id: 'file', isFromSetup: true }] },
+    '',
+    { [`${HOOK}ENABLE_A`]: 'on', [`${HOOK}ENDPOINT_A`]: 'http://a' },
+    `${HOOK}ENDPOINT_A`,
+  ],
+  [
+    { auditWebhooks: [{ id: '_' }] },
+    '',
+    { MINIO_AUDIT_WEBHOOK_ENABLE: 'on', MINIO_AUDIT_WEBHOOK_ENDPOINT: 'http://a' },
+    'MINIO_AUDIT_WEBHOOK_ENDPOINT,',
+  ],
+])('a start that drops %j names what restores it', (setting, line, variables, remedy) => {
+  const saved = { region: 'us-east-1', accessKeyId: 'root', secretAccessKey: 'root-secret', ...setting }
+  expect(droppedSettings(saved, settingsOf('', KEYS).options)).toEqual([expect.stringContaining(remedy)])
+  expect(droppedSettings(saved, settingsOf(line, { ...KEYS, ...variables }).options)).toEqual([])
 })
 
 test.each<[Environment, RegExp]>([
   ...Object.keys(BACKUP).map((name): [Environment, RegExp] => [{ [name]: '' }, new RegExp(`requires ${name}`)]),
+  [{ SEPIOLA_BACKUP_TARGET: '' }, /to start without a schedule, unset SEPIOLA_BACKUP_EVERY$/],
   [{ SEPIOLA_BACKUP_EVERY: 'daily' }, /invalid value 'daily' for SEPIOLA_BACKUP_EVERY/],
   [{ SEPIOLA_BACKUP_TARGET: at('new/backups') }, /inside the data directory/],
   [{ SEPIOLA_BACKUP_PASSPHRASE_FILE: at('new/passphrase') }, /must not be stored with the data/],

@@ -78,5 +78,7 @@ test('help shows one command, with a word on each of its arguments', async () =>
     'usage: sepiola rados -p POOL stat OBJ...\n\nShows the size and modification time of objects.\n\n  OBJ  the object name\n',
   )
   expect(await helpFor(words('osd pool create x --size'))).toMatch(/^usage: sepiola osd pool create POOL \[PG_NUM\]/)
+  expect(await helpFor(words('health webhook'))).toMatch(/\n {2}health webhook set .*\n {2}health webhook show/s)
+  expect(await helpFor(words('health detail'))).toMatch(/^usage: sepiola health /)
   expect(await helpFor(words('osd pool'))).toMatch(/\n {2}osd pool create POOL/)
 })

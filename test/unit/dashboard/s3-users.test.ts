@@ -9,6 +9,7 @@ import type { ClusterHost } from '../../../dashboard/server/host.ts'
 import { WRONG_MAX } from '../../../dashboard/server/http/attempts.ts'
 import { SESSIONS_PER_USER_MAX } from '../../../dashboard/server/http/sessions.ts'
 import { apiParts, s3UserRoutes } from '../../../dashboard/server/routes.ts'
+import { identityOf } from '../../../dashboard/server/s3/sign-in.ts'
 import { silentLogger } from '../../../src/base/mod.ts'
 import { Cluster } from '../../../src/entry/library.ts'
 import { openStore, type Store } from '../../../src/rgw/mod.ts'
@@ -330,4 +331,20 @@ test('wrong keys get one answer, and concurrent guesses cannot exceed the limit'
   expect([refused.length, responses.filter((response) => response.status === 429).length]).toEqual([others + WRONG_MAX, WRONG_MAX])
   expect(new Set(await Promise.all(refused.map((response) => response.text()))).size).toBe(1)
   expect((await attempt(keyOf('alice'))).status).toBe(429)
+})
+
+test('only the right root key gets 503 instead of 401, and only while the gateway has not stored it yet', async () => {
+  await using rados = await cluster.connect()
+  const root = { accessKeyId: 'new-root', secretAccessKey: 'new-secret' }
+  const layout = () => ({ ...cluster.layout, s3: { ...cluster.layout.s3, ...root } })
+  const hostWith = (isStarting: boolean) =>
+    ({
+      layout,
+      rados: async () => rados,
+      signal: new AbortController().signal,
+      isGatewayStarting: () => isStarting,
+    }) as unknown as ClusterHost
+  await expect(identityOf(hostWith(true), root)).rejects.toMatchObject({ status: 503, message: expect.stringContaining('still starting') })
+  await expect(identityOf(hostWith(true), { ...root, secretAccessKey: 'wrong' })).rejects.toMatchObject({ status: 401 })
+  await expect(identityOf(hostWith(false), root)).rejects.toMatchObject({ status: 401 })
 })

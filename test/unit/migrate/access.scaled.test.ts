@@ -118,6 +118,16 @@ describe.each(['pull', 'push'] as const)('%s', (direction) => {
     expect(await migrate({ allowWiderAccess: true })).toMatchObject({ copied: 1, left: [] })
   })
 
+  if (isPull)
+    test('a policy whose lists MinIO returns in another order has not changed', async () => {
+      const { name, source, migrate } = await bucketOf('order')
+      const [Action, intercept] = [['s3:GetObject', 's3:PutObject'], posingAs('MinIO')]
+      await source.s3(`PUT ${name}?policy`, policyOf(name, { Action }))
+      expect(await migrate({ intercept })).toMatchObject({ left: [], settings: 1 })
+      await source.s3(`PUT ${name}?policy`, policyOf(name, { Action: Action.toReversed() }))
+      for (const mode of ['compare', 'copy'] as const) expect(await migrate({ intercept, mode })).toMatchObject({ left: [], settings: 0 })
+    })
+
   test('an address condition is named, and is not handed to MinIO, where a client can forge its address', async () => {
     const { name, source, target, migrate } = await bucketOf('address')
     await source.s3(`PUT ${name}/a`, 'x')

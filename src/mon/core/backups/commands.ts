@@ -5,7 +5,9 @@ import { SWITCH_SETTINGS } from './settings.ts'
 
 const OF_REPOSITORY = ['passphrase-file', 'credentials-file', 'profile', 'region', 'ca', ...SWITCH_SETTINGS] as const
 
-export function withRepositoryOf(settings: ScheduleSettings, message: string): string {
+type Place = Pick<ScheduleSettings, 'target'> & { readonly [name in (typeof OF_REPOSITORY)[number]]?: string | undefined }
+
+export function withRepositoryOf(settings: Place, message: string): string {
   const flags = OF_REPOSITORY.flatMap((name) => {
     const value = settings[name]
     if (value === undefined) return []
