@@ -1,7 +1,7 @@
 // Every form of read. Add each new form here, so that the tests change its object while it runs.
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
-import { gzipSync } from 'node:zlib'
+import { gzipSync, inflateRawSync } from 'node:zlib'
 import type { Kind, Stored } from './objects.ts'
 import { type Begun, elementOf, type Given, type Whole, whole } from './site.ts'
 
@@ -162,7 +162,7 @@ export const READS: Record<string, Read> = {
       }
       return { ...begun, body: body() }
     },
-    payload: ({ body }, { data }) => body.subarray(30 + body.readUInt16LE(26) + body.readUInt16LE(28)).subarray(0, data.length),
+    payload: ({ body }) => inflateRawSync(body.subarray(30 + body.readUInt16LE(26) + body.readUInt16LE(28))),
   },
 }
 
