@@ -223,7 +223,7 @@ export class Cluster implements AsyncDisposable {
       await freeSpaceToStart(env.disk, dir)
       lock = await lockDirectory(env.disk, dir)
       await checkDirectory(dir, options)
-      options = await checkSetupFile(dir, options, options.onWarning ?? emitWarning)
+      options = await checkSetupFile(dir, options)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
       assertEnoughOpenFiles(prepared.layout, options.mode !== 'processes')

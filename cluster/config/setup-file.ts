@@ -36,7 +36,7 @@ const read = async (path: string): Promise<Setup> => (await import('../../src/rg
  * A saved file that has become unusable is only reported, by the gateway.
  * @returns the options with the file's webhooks, which every gateway needs from its start. @throws SepiolaError EINVAL.
  */
-export async function checkSetupFile(dir: string, options: ClusterOptions, warn: (message: string) => void): Promise<ClusterOptions> {
+export async function checkSetupFile(dir: string, options: ClusterOptions): Promise<ClusterOptions> {
   const { setup: path, rgw, s3Webhooks } = options
   if (existsSync(setupReportOf(dir))) removeFile(setupReportOf(dir))
   const before = hasCluster(dir) ? readLayout(dir) : undefined
@@ -46,11 +46,6 @@ export async function checkSetupFile(dir: string, options: ClusterOptions, warn:
   const saved: readonly Webhook[] = before?.s3.webhooks ?? []
   const ofEarlierFile = saved.filter(({ isFromSetup }) => isFromSetup)
   if (ofEarlierFile.length + (setup?.webhooks.length ?? 0) === 0) return options
-  if (path === '')
-    for (const { id } of ofEarlierFile.filter((earlier) => !s3Webhooks?.some((given) => given.id === earlier.id)))
-      warn(
-        `the webhook '${id}' came from the setup file ${before?.s3.setupFile}, and this start has none, so no events are sent to it; to keep the webhook, start with --setup`,
-      )
   const present = s3Webhooks ? [...s3Webhooks, ...ofEarlierFile] : saved
   const webhooks = setup || path === '' ? withSetupWebhooks(present, setup ?? { webhooks: [] }) : present
   return !s3Webhooks && JSON.stringify(webhooks) === JSON.stringify(saved) ? options : { ...options, s3Webhooks: webhooks }

@@ -108,15 +108,6 @@ test("the file's webhook receives events, joins the other webhooks, and ends wit
   }
 })
 
-test('a start without the setup file warns that it drops the webhooks of that file', async () => {
-  writeDeep(setup, "webhooks: [{ name: app, endpoint: 'http://127.0.0.1:1/hush' }]")
-  await (await start('dropped', { setup })).stop()
-  const warnings: string[] = []
-  await using cluster = await start('dropped', { setup: '', onWarning: (message) => warnings.push(message) })
-  expect(cluster.layout.s3.webhooks ?? []).toEqual([])
-  expect(warnings).toContainEqual(expect.stringContaining(`the webhook 'app' came from the setup file ${setup}, and this start has none`))
-})
-
 test('the printed schema is the file in the package', async () => {
   const shipped = readFileSync(join(import.meta.dirname, '../../../deploy/setup.schema.json'), 'utf8')
   expect((await runCommandInside(['setup', 'schema'])).stdout).toBe(shipped)
