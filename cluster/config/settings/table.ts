@@ -325,7 +325,7 @@ export const SETTINGS: SettingsTable = {
       value: 'FILE',
       group: 's3',
       help: 'apply this YAML or JSON file of buckets, users, keys and policies at each start',
-      commands: { up: "; '' removes the setting", server: '; it deletes no data' },
+      commands: { up: "; '' removes the setting", server: '; it deletes no data', test: ', and after each reset' },
     },
     variable: { prefix: 'SEPIOLA_', names: ['SETUP_FILE'], help: 'the default of --setup', unset: '', isReadByUp: true },
   },

@@ -23,7 +23,7 @@ async function load(): Promise<LevelClass> {
 /** If the packages are present, their native module is not: classic-level has no binary for some platforms, and npm 12 runs no compiler unasked. */
 const remedyFor = (cause: Error): string =>
   isExpected(cause, 'MODULE_NOT_FOUND', 'ERR_MODULE_NOT_FOUND')
-    ? 'install Sepiola again'
+    ? 'install Sepiola again, and keep a bundle beside or below the node_modules folder that has it'
     : "if classic-level has no binary for this platform, install Python and a C++ compiler, and run 'npm install-scripts approve classic-level' (npm 12 only) and 'npm rebuild classic-level'"
 
 let loading: Promise<LevelClass> | undefined

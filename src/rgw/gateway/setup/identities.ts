@@ -81,7 +81,11 @@ export class IdentitySetup {
   }
 
   own<T extends Membership>(found: T | undefined): T | undefined {
-    return !found || accountOf(found) === accountOf(this.account) ? found : fail("the name is in use outside the root user's account")
+    return !found || accountOf(found) === accountOf(this.account)
+      ? found
+      : fail(
+          "the name is in use outside the root user's account: choose another name, or stop creating it elsewhere, as with --user or the option users",
+        )
   }
 
   noteCreated(id: string): Promise<void> {
