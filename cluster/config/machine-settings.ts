@@ -6,6 +6,7 @@ import { type ClusterLayout, hostOf } from '../../src/datadir/layout.ts'
 import { isMachineName } from '../../src/mon/types.ts'
 import { checkHost } from './addresses.ts'
 import { type ClusterOptions, invalid } from './options.ts'
+import { previousKeyNote } from './s3-settings.ts'
 import { checkCounts } from './settings/checks.ts'
 import { SETTING_ROWS } from './settings/table.ts'
 
@@ -78,10 +79,7 @@ export function checkJoinedS3(layout: ClusterLayout, asked: ClusterOptions): str
     throw invalid(`cannot accept any credentials on ${hostOf(layout)}: choose 'everywhere' (--s3-any-credentials=everywhere) or 'off'`)
   const { accessKeyId } = layout.s3
   const isReplaced = accessKeyId !== '' && accessKeyId !== (asked.accessKey ?? accessKeyId) && !asked.revokesOldKey
-  return [
-    'the other machines apply the S3 settings at their next start',
-    ...(isReplaced ? [`the previous access key ${accessKeyId} stays valid until you remove it with 'sepiola key rm'`] : []),
-  ]
+  return ['the other machines apply the S3 settings at their next start', ...(isReplaced ? [previousKeyNote(accessKeyId)] : [])]
 }
 
 /** @throws SepiolaError EINVAL. */

@@ -19,6 +19,7 @@ import {
   writeLayout,
 } from '../../src/datadir/layout.ts'
 import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
+import { commandWord } from '../../src/env/node/mod.ts'
 import { isAnyAddress } from './addresses.ts'
 import { type ClusterOptions, type DashboardOptions, invalid, type S3TlsChoice, type S3User } from './options.ts'
 import { savedSettingsOf } from './settings/saved.ts'
@@ -193,3 +194,6 @@ export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3Tls
   writeLayout(dir, next)
   return next
 }
+
+export const previousKeyNote = (accessKey: string): string =>
+  `the previous access key ${accessKey} stays valid until you remove it with 'sepiola key rm --access-key ${commandWord(accessKey)}'`

@@ -199,9 +199,13 @@ async function assertStopped(dir: string, layout: ClusterLayout): Promise<void> 
   await endAbandoned(dir, layout)
   const running = daemonsOf(layout).filter(({ name }) => isAlive(daemonState(dir, name)))
   if (running.length > 0) {
+    const stopped = daemonsOf(layout).find(({ name }) => !running.some((one) => one.name === name))?.name
+    const orStart = stopped
+      ? `, or start a single daemon with 'sepiola cluster start ${commandWord(stopped)} --dir ${commandWord(dir)}'`
+      : ''
     throw new SepiolaError(
       'EBUSY',
-      `the cluster in ${dir} is already running (${running.map((d) => d.name).join(', ')}): stop it with 'sepiola down --dir ${commandWord(dir)}' first`,
+      `the cluster in ${dir} is already running (${running.map((d) => d.name).join(', ')}): stop it with 'sepiola down --dir ${commandWord(dir)}' first${orStart}`,
     )
   }
   // The dashboard may still be running after all daemons were killed.

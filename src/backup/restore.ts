@@ -84,7 +84,7 @@ async function defaultCluster(
 function refusal(conflicts: ReadonlyMap<string, Conflict>): SepiolaError {
   const [first] = conflicts.values()
   const isSpecial = typeof first === 'object' && conflicts.values().every((conflict) => conflict !== true)
-  const remedy = isSpecial ? first.remedy : 'restore into a new cluster, or restore one part under another name with --as'
+  const remedy = isSpecial ? first.remedy : 'restore into a new cluster, or restore one part with --as and a name that is not in use'
   return new SepiolaError('EEXIST', `nothing was restored, because the cluster already has ${someOf([...conflicts.keys()])}; ${remedy}`)
 }
 

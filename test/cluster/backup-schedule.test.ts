@@ -84,7 +84,7 @@ test("a server's schedule survives kill -9, a missing disk and damage, and ends 
     SEPIOLA_BACKUP_KEEP_LAST: '1',
   }
   const dir = at('data', '.sepiola')
-  const { ok, warnings, backupAfter } = commandsOf(dir)
+  const { run, ok, warnings, backupAfter } = commandsOf(dir)
   const pruned = (id: string) =>
     eventually(() => {
       expect(new Set(readdirSync(at('disk', 'backups')).map((name) => name.slice(0, id.length)))).toEqual(new Set([id]))
@@ -123,12 +123,18 @@ test("a server's schedule survives kill -9, a missing disk and damage, and ends 
   renameSync(at('unmounted'), at('disk'))
   const pack = filesIn(at('disk', 'packs'))[0] as string
   const intact = readFileSync(pack)
-  server = await serve({ ...variables, SEPIOLA_BACKUP_KEEP_LAST: '', SEPIOLA_BACKUP_VERIFY_EVERY: '2s' })
+  const damaged = intact.map((byte) => ~byte)
+  server = await serve({ ...variables, SEPIOLA_BACKUP_KEEP_LAST: '' })
   await backupAfter(second)
-  writeFileSync(
-    pack,
-    intact.map((byte) => ~byte),
-  )
+  for (const content of [damaged, intact]) {
+    writeFileSync(pack, content)
+    await run(`backup verify ${at('disk')} --passphrase-file ${at('passphrase')}`)
+    await eventually(async () => expect(await warnings()).toEqual(content === damaged ? ['BACKUP_DAMAGED'] : []))
+  }
+  expect(await server.stop('SIGTERM')).toBe(0)
+
+  server = await serve({ ...variables, SEPIOLA_BACKUP_KEEP_LAST: '', SEPIOLA_BACKUP_VERIFY_EVERY: '2s' })
+  writeFileSync(pack, damaged)
   await eventually(async () => expect(await warnings()).toEqual(['BACKUP_DAMAGED']))
   writeFileSync(pack, intact)
   await eventually(async () => expect(await warnings()).toEqual([]))

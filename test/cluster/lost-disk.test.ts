@@ -275,7 +275,9 @@ test("a server's restore names its schedule only if it is missing, and a start t
   await using server = await runServer(at('data'), { SEPIOLA_BACKUP_PASSPHRASE_FILE: at('passphrase') })
   await eventually(async () => expect(await ok('backup', 'schedule', 'ls', '--format', 'json')).toBe('[]\n'))
   await eventually(() =>
-    expect(server.errors()).toMatch(/makes no more backups.*SEPIOLA_BACKUP_TARGET, SEPIOLA_BACKUP_PASSPHRASE_FILE, SEPIOLA_BACKUP_EVERY/),
+    expect(server.errors()).toMatch(
+      /makes no more backups.* export SEPIOLA_BACKUP_TARGET='.+backups' SEPIOLA_BACKUP_PASSPHRASE_FILE='.+' SEPIOLA_BACKUP_EVERY=1d/,
+    ),
   )
   expect((await restore()).stderr).toContain('start the server with its SEPIOLA_BACKUP_ variables')
 })

@@ -109,7 +109,7 @@ function ofScrubs({ scrubs: { latestMs, completeMs, isRunning, errors } }: Safet
 
 const problemsOf = ({ state, error, damage, latest, schedule }: BackupStatus): string[] => [
   ...(state === 'failed' ? [text.failed(error ?? '')] : []),
-  ...(damage ? [text.damagedBackup(damage)] : []),
+  ...(damage && !schedule?.problems.some(({ kind }) => kind === 'damaged') ? [text.damagedBackup(damage)] : []),
   ...(latest?.lacking ? [text.incomplete] : []),
   ...(schedule?.problems.map(({ message }) => message) ?? []),
 ]

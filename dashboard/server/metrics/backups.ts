@@ -7,7 +7,7 @@ const secondsOf = (stamp: string | undefined): number => (stamp ? Date.parse(sta
 
 export async function scrapeBackups(scrape: Scrape): Promise<void> {
   const { out } = scrape
-  for (const { repository, target, state, damage, latest, schedule } of (await scrape.from('backups', backupOverview)) ?? []) {
+  for (const { repository, target, state, latest, schedule } of (await scrape.from('backups', backupOverview)) ?? []) {
     const labels = { repository, target }
     out.gauge('sepiola_backup_timestamp_seconds', 'Start time of the latest finished backup, or 0', labels, secondsOf(latest?.started))
     out.gauge('sepiola_backup_failed', 'Whether the latest attempt ended with an error', labels, Number(state === 'failed'))
@@ -18,8 +18,7 @@ export async function scrapeBackups(scrape: Scrape): Promise<void> {
     out.gauge('sepiola_backup_schedule_due_timestamp_seconds', 'When the next backup is or was due', own, secondsOf(schedule.next))
     out.gauge('sepiola_backup_schedule_verified_timestamp_seconds', 'End of the last verification, or 0', own, secondsOf(schedule.verified))
     for (const problem of PROBLEMS) {
-      // The schedule knows only the results of its own verifications.
-      const isRaised = schedule.problems.some(({ kind }) => kind === problem) || (problem === 'damaged' && damage !== undefined)
+      const isRaised = schedule.problems.some(({ kind }) => kind === problem)
       out.gauge('sepiola_backup_schedule_problem', 'Whether the schedule has this problem', { ...own, problem }, Number(isRaised))
     }
   }

@@ -2,6 +2,7 @@
 // like a PUT. A version that the bucket has is never replaced.
 // Each version gets a new tag, so that the garbage collector cannot take it for the deleted data.
 import { forEachLimit, SepiolaError } from '../../base/mod.ts'
+import { shellWord } from '../../base/text/shell-word.ts'
 import type { Store } from '../../rgw/service/store.ts'
 import { type Bucket, hasObjectLock, type ImportedContent, readEntry, S3Error } from '../../rgw/stored-format.ts'
 import { lostIfDamaged } from '../errors.ts'
@@ -77,8 +78,9 @@ class KeysRestore {
       olderThan = version.id
     }
     const now = wasVisible && isVersioned ? (await readEntry(this.#store.context, this.#bucket, key))?.entry : undefined
-    if (now?.marker)
-      context.note(`${itemName(this.#bucket.name, key)} was deleted after the backup; to see it again, delete the marker ${now.versionId}`)
+    if (!now?.marker) return
+    const undo = `aws s3api delete-object --bucket ${shellWord(this.#bucket.name)} --key=${shellWord(key)} --version-id ${now.versionId}`
+    context.note(`${itemName(this.#bucket.name, key)} was deleted after the backup; to see it again, delete its marker with: ${undo}`)
   }
 
   async #add(key: string, { name, id, listed, saved }: ListedVersion, olderThan: string | undefined): Promise<void> {

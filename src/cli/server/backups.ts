@@ -12,8 +12,8 @@ const START = 'BACKUP_'
 const suffixOf = (name: SettingName): string => name.toUpperCase().replaceAll('-', '_')
 const variableOf = (name: SettingName): string => `SEPIOLA_${START}${suffixOf(name)}`
 
-export const variablesOf = (settings: Partial<ScheduleSettings>): string[] =>
-  SETTING_NAMES.filter((name) => settings[name] !== undefined).map(variableOf)
+export const variablesOf = (settings: Partial<ScheduleSettings>): Record<string, string> =>
+  Object.fromEntries(SETTING_NAMES.flatMap((name) => (settings[name] === undefined ? [] : [[variableOf(name), settings[name]]])))
 
 /** Returns undefined if the variables ask for no schedule. @throws UsageError. */
 export function scheduleIn(variables: Variables): ScheduleSettings | undefined {
@@ -31,7 +31,7 @@ export function scheduleIn(variables: Variables): ScheduleSettings | undefined {
     return checkSettings(settings, variableOf)
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
-    const asking = variablesOf({ ...settings, 'passphrase-file': undefined })
+    const asking = Object.keys(variablesOf({ ...settings, 'passphrase-file': undefined }))
     throw new UsageError(`${error.message}; to start without a schedule, unset ${asking.join(', ')}`)
   }
 }

@@ -2,6 +2,7 @@
 // the dropped settings that protect data or access.
 import type { ClusterOptions } from '../../../cluster/mod.ts'
 import type { S3Settings } from '../../datadir/layout.ts'
+import { setVariables } from '../../env/node/mod.ts'
 import { locationOf } from '../../mon/core/backups/settings.ts'
 import type { ScheduleSettings } from '../../mon/types.ts'
 import { variablesOf } from './backups.ts'
@@ -15,11 +16,14 @@ const warning = (what: string, effect: string, remedy: string): string =>
   `the previous start had ${what}, but this start does not, so ${effect}. To keep it, ${remedy}, and restart the server`
 
 export const droppedSchedule = (settings: ScheduleSettings): string =>
-  warning(
-    `a backup schedule for ${locationOf(settings.target)}`,
-    'the server makes no more backups there',
-    `set ${variablesOf(settings).join(', ')} again`,
-  )
+  [
+    warning(
+      `a backup schedule for ${locationOf(settings.target)}`,
+      'the server makes no more backups there',
+      'set its variables as the next line shows',
+    ),
+    ...setVariables(variablesOf(settings)),
+  ].join('\n  ')
 
 function droppedWebhooks(family: string, what: string, effect: string, saved: Webhooks = [], given: Webhooks = []): string[] {
   return saved

@@ -54,7 +54,7 @@ export function problemsOf(schedule: Schedule, circumstances: Circumstances): Sc
   if (damage !== undefined)
     add(
       'damaged',
-      `the verification found damage: ${damage}. Run ${withRepositoryOf(settings, "'sepiola backup verify --repair'")}, and then ${again}`,
+      `the verification found damage: ${damage}. Run ${withRepositoryOf(settings, "'sepiola backup verify --repair'")}, and then ${again}; a verification without damage ends this warning`,
     )
   for (const message of circumstances.otherStores) add('unrestored', message)
   return problems

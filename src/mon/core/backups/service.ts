@@ -174,22 +174,36 @@ export class BackupService implements MonService {
         verified: tasks.verify?.success && isoStamp(tasks.verify.success.finishedMs),
         problems: isSuspended(schedule, context)
           ? [{ kind: 'late', message: SUSPENDED }]
-          : problemsOf(schedule, {
-              nowMs: context.nowMs,
-              run,
-              hasMonitor: this.#monitorFor(schedule, context) !== undefined,
-              otherStores: otherStoreMessages(schedule, (key) => this.#others.configKey(key)),
-            }),
+          : problemsOf(
+              { ...schedule, damage: schedule.damage ?? (latest && this.#damageOf(latest)) },
+              {
+                nowMs: context.nowMs,
+                run,
+                hasMonitor: this.#monitorFor(schedule, context) !== undefined,
+                otherStores: otherStoreMessages(schedule, (key) => this.#others.configKey(key)),
+              },
+            ),
       }
     })
   }
 
-  /** `backup create` may have added a later backup to the repository. It records that in a config key (src/backup/status.ts). */
+  /** Returns what the commands have recorded about a repository (src/backup/status.ts). An administrator can set that key to anything. */
+  #statusOf({ repository }: ScheduledBackup) {
+    const stored = this.#others.configKey(`backup/status/${repository}`)
+    return (stored && unlessMalformed(() => JSON.parse(fromUtf8(stored)))) ?? {}
+  }
+
+  /** `backup verify` may have found damage that the schedule has not seen. */
+  #damageOf(own: ScheduledBackup): string | undefined {
+    const { damage } = this.#statusOf(own)
+    return typeof damage === 'string' ? oneLine(damage) : undefined
+  }
+
+  /** `backup create` may have added a later backup to the repository. */
   #newest(own: ScheduledBackup): ScheduledBackup {
-    // An administrator can remove the key, or set it to anything.
     return (
       unlessMalformed(() => {
-        const { latest } = JSON.parse(fromUtf8(this.#others.configKey(`backup/status/${own.repository}`) as Uint8Array))
+        const { latest } = this.#statusOf(own)
         return typeof latest.id === 'string' ? parseBackup({ ...latest, repository: own.repository }) : own
       }) ?? own
     )
