@@ -65,7 +65,10 @@ export function invocation(launch: Launch = thisLaunch()): string {
  * Whether npx or a script of npm has started this very program, in a project in which npx finds it again. Other programs pass npm's
  * variables on to their children, so the command that npm ran must name Sepiola.
  */
-export function isStartedByNpm(launch: Launch = thisLaunch()): boolean {
+export function isStartedByNpm(given?: Launch): boolean {
+  // Deno may lack the permission to read the variables and the working directory.
+  if (thisRuntime.name !== 'Node') return false
+  const launch = given ?? thisLaunch()
   const words = (launch.variables['npm_lifecycle_script'] ?? '').split(/[\s"'/\\]/)
   return (words.includes('sepiola') || words.includes('sepiola.js')) && invocation(launch) === 'npx sepiola'
 }

@@ -150,6 +150,7 @@ export class FakeCluster implements StartingCluster {
       'fs dump': { next_fscid: 1 },
       'machine ls': [{ name: 'this', daemons: [], down: this.#troubles.down ?? [] }],
       'mon dump': { is_recovering: this.#troubles.isRecovering },
+      'osd dump': { pools: [{ pool: 1 }], osds: [] },
       'osd stat': status.osdmap,
       'pg dump': { pg_map: { pg_stats: status.pgmap.pgs_by_state.map(({ state_name }) => ({ state: state_name, acting: [0] })) } },
     }
