@@ -1,7 +1,7 @@
 // Formats commands for the user to paste, for this machine's shell: POSIX, cmd or PowerShell.
 
-import { trimTrailing } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
+import { trimTrailing } from '../../base/text/trim.ts'
 import { thisSystem } from './system.ts'
 
 /** Quotes a word. On Windows it uses double quotes, which both shells support and which no path contains. */
