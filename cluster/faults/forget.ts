@@ -1,4 +1,4 @@
-// Injected faults are stored by name, and a new OSD or monitor can get the name of one that was removed.
+// Injected faults are stored by name, and a new OSD or monitor can get the name of a removed daemon.
 import { jsonOrUndefined } from '../../src/base/mod.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { paths } from '../../src/datadir/layout.ts'
