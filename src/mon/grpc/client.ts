@@ -1,5 +1,7 @@
 // A small client for the monitors' gRPC API. It also serves as an example of how to sign calls: a request is encoded first, and its bytes
 // are signed. It uses the generated codecs, so its tests compare those with the server's protobufjs.
+import { isIP } from 'node:net'
+import { checkServerIdentity } from 'node:tls'
 import { pb } from '../../../proto/mod.ts'
 import type { EntityName } from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
@@ -25,14 +27,21 @@ export interface MonApiClient {
   close(): void
 }
 
+/** grpc-js sends the host as TLS's server name, which must not be an address: Node 24 warns, and later versions throw. */
+const NAME_FOR_ADDRESSES = 'monitor.invalid'
+
 export async function createMonApiClient(options: MonApiClientOptions): Promise<MonApiClient> {
   const grpc = await import('@grpc/grpc-js')
   const { env, to, name, secret } = options
   const host = to.host.includes(':') ? `[${to.host}]` : to.host
+  const verify: import('@grpc/grpc-js').VerifyOptions = { checkServerIdentity: (_name, peer) => checkServerIdentity(to.host, peer) }
   const client = new grpc.Client(
     `${host}:${to.port}`,
-    options.tls ? grpc.credentials.createSsl(Buffer.from(options.tls.ca as Uint8Array)) : grpc.credentials.createInsecure(),
+    options.tls
+      ? grpc.credentials.createSsl(Buffer.from(options.tls.ca as Uint8Array), null, null, verify)
+      : grpc.credentials.createInsecure(),
     {
+      ...(isIP(to.host) !== 0 && { 'grpc.ssl_target_name_override': NAME_FOR_ADDRESSES }),
       'grpc.max_receive_message_length': MESSAGE_BYTES_MAX,
       'grpc.max_send_message_length': MESSAGE_BYTES_MAX,
       ...keepalive(),

@@ -1,9 +1,11 @@
 // An in-process cluster with TLS: clients with the right CA, a wrong CA or none, garbage at its ports, and user-supplied certificates.
 import { X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { connect } from 'node:net'
+import { type AddressInfo, connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createServer } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { Cluster, readKey } from '../../../cluster/mod.ts'
 import { entity, utf8 } from '../../../src/base/mod.ts'
@@ -90,6 +92,19 @@ describe('a cluster with TLS', () => {
       const bad = await createMonApiClient({ ...common, tls, timeoutMs: 1500 })
       await expect(bad.status()).rejects.toThrow()
       bad.close()
+    }
+  })
+  it("has a gRPC client that compares the certificate with the monitor's address", async () => {
+    const { ca, cert, key } = makeCertificates(FSID, ['10.0.0.1', 'monitor.invalid'])
+    const server = createServer({ cert, key }, (socket) => socket.destroy()).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const to = { host: '127.0.0.1', port: (server.address() as AddressInfo).port }
+    const client = await createMonApiClient({ env: createNodeEnv(), to, name: entity('client.admin'), secret: admin().key, tls: { ca } })
+    try {
+      await expect(client.status()).rejects.toThrow(/127\.0\.0\.1 is not in the cert's list/)
+    } finally {
+      client.close()
+      server.close()
     }
   })
   it('lives through noise at its ports', async () => {
