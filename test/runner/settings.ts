@@ -32,7 +32,8 @@ export const workerSettings = (timeouts: Size, env: Readonly<Record<string, stri
     pool: 'forks',
     // Files share a worker and its modules, because loading and optimising them again would take a third of the time.
     isolate: false,
-    execArgv: ['--min-semi-space-size=32'],
+    // Many tests provoke the product's warnings, which would look like failures of the run.
+    execArgv: ['--min-semi-space-size=32', '--disable-warning=SepiolaWarning'],
     // Node loads the sources directly. Under Vite's module runner, every use of an import would call a getter.
     experimental: { viteModuleRunner: false, nodeLoader: false },
   }) satisfies TestUserConfig

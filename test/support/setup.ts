@@ -20,14 +20,15 @@ afterAll(() => expect(process.umask(umask).toString(8), 'the umask after this fi
 afterAll(() => flushCompileCache())
 
 // Users would see an option that one part of the product passes to another by mistake. A test of this warning mocks `emitWarning`.
-const ignoredOptions: string[] = []
-function noteWarning({ code, message }: NodeJS.ErrnoException): void {
-  if (code === 'SEPIOLA_UNKNOWN_OPTION') ignoredOptions.push(message)
+// They would also see a deprecated call, which a later version of Node refuses.
+const unwanted: string[] = []
+function noteWarning({ name, code, message }: NodeJS.ErrnoException): void {
+  if (code === 'SEPIOLA_UNKNOWN_OPTION' || name === 'DeprecationWarning') unwanted.push(message)
 }
 process.on('warning', noteWarning)
 afterAll(() => {
   process.off('warning', noteWarning)
-  expect(ignoredOptions).toEqual([])
+  expect(unwanted).toEqual([])
 })
 
 // These settings are for the worker only (test/runner/variables.ts).
