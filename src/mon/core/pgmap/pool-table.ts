@@ -18,6 +18,8 @@ export class PgEntry implements PgView {
   placed = NOWHERE
   group: CountedGroup
   correction: Correction = undefined
+  /** The time of the map that caused the correction. */
+  correctedMs = 0
   /** @internal Undefined until the PG has been placed. */
   draw: Draw | undefined = undefined
   /** The table's generation at which the PG was last placed. */
@@ -39,7 +41,7 @@ export class PgEntry implements PgView {
     return this.group.states
   }
   get sinceMs(): number {
-    return this.report?.lastChangeMs ?? 0
+    return Math.max(this.report?.lastChangeMs ?? 0, this.correction ? this.correctedMs : 0)
   }
 }
 
@@ -133,6 +135,7 @@ export class PoolTable {
     if (!entry.report) return
     const correction = correctionOf(map, entry.report, entry.placed)
     if (hasSameWords && correction === entry.correction) return
+    if (correction !== entry.correction) entry.correctedMs = map.modifiedMs
     entry.correction = correction
     this.#regroup(entry, this.#groupOf(stateWords(entry.report.state, correction)))
   }

@@ -164,6 +164,25 @@ describe('health', () => {
     expect(driver.run('pg dump_stuck inactive').text).not.toContain('1.1')
     expect(driver.run('pg dump_stuck sideways').rc).toBe(-22)
   })
+  it.each([
+    ['stale', 'osd down 0 1 2'],
+    ['peering', 'osd down 2'],
+  ])('counts how long a PG is %s from the change of the map, and not from its last report', (state, command) => {
+    const driver = cluster()
+    driver.report(() => ['active', 'clean'])
+    const wait = (...osds: number[]): void => {
+      for (let i = 0; i < 7; i++) {
+        driver.advance(10_000)
+        driver.beacons(...osds)
+      }
+    }
+    wait(0, 1, 2)
+    driver.run(command)
+    expect(driver.run('health detail').text).toContain(state)
+    expect(driver.run('health detail').text).not.toContain('stuck')
+    wait(...(state === 'stale' ? [] : [0, 1]))
+    expect(driver.run('health detail').text).toContain(`pg 1.0 is stuck ${state} for 70s`)
+  })
 })
 
 describe('mutes', () => {
