@@ -99,6 +99,15 @@ test('verify says that a repository has no backup', async () => {
   expect(await other.ok('backup', 'verify', target)).toContain('contains no finished backup')
 })
 
+test('the advice in an error has the target', async () => {
+  const target = join(folder, 'advised')
+  await source.ok('backup', 'create', target)
+  for (const args of [['prune'], ['restore'], ['extract', join(folder, 'extracted')]] as const) {
+    const { stderr } = await source.run('backup', args[0], target, ...args.slice(1), '--backup', 'missing')
+    expect(stderr).toContain(`sepiola backup list ${target}' shows the IDs`)
+  }
+})
+
 test('a scan of replicated pools says where damaged replicas are reported', async () => {
   expect((await source.run('damage', 'scan')).stderr).toContain("'sepiola health detail'")
   expect((await other.run('damage', 'scan')).stderr.trim()).toBe('no unreadable data was found')

@@ -1,10 +1,12 @@
 // Declares a `backup` command, and has the flags, the selection of a part and the output that several of them share.
 
 import type { Selection } from '../../backup/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
 import { type Command, command, type Declaration, type Flags, inGroup, type NoFlags } from '../common/declaration.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { sepiolaOnly } from '../common/sepiola-only.ts'
 import { json, printable } from '../common/text.ts'
+import { type RepositoryFlags, withTarget } from './repository.ts'
 
 export const TARGET =
   'a folder, or http[s]://HOST[:PORT]/BUCKET[/FOLDER] with the key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or in a profile'
@@ -22,7 +24,19 @@ export const backupCommand = <const F extends Flags = NoFlags>({ run, ...syntax 
     prefix: 'sepiola backup',
     prepare: refuseRepeatedFlags,
     ...syntax,
-    run: (call) => run({ ...call, connect: sepiolaOnly(call.connect, 'backup', "use 'sepiola migrate' to copy data") }),
+    async run(call) {
+      const connect = sepiolaOnly(call.connect, 'backup', "use 'sepiola migrate' to copy data")
+      const [target] = call.args
+      if (syntax.arguments?.['TARGET'] !== TARGET || !target) return run({ ...call, connect })
+      // The code that works on a repository gives advice without knowing how the user has named the repository.
+      const complete = (text: string): string => withTarget(target, call.flags as RepositoryFlags, text)
+      try {
+        return await run({ ...call, connect, io: { ...call.io, err: (text) => call.io.err(complete(text)) } })
+      } catch (error) {
+        if (error instanceof SepiolaError) error.message = complete(error.message)
+        throw error
+      }
+    },
   })
 
 export const DRY_RUN = { help: 'show what would be done, and change nothing' }
