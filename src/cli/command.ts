@@ -28,15 +28,15 @@ async function runDaemon(name: string, dir: string, io: CliIo): Promise<number> 
   return new Promise<number>(() => {})
 }
 
-/** The answers of Ceph's daemons to a key that lacks a capability. */
+/** The answers of daemons to a key that lacks a capability. */
 const BARE_DENIAL = /Operation not permitted|Permission denied|access denied/
 
 /** What the explanation of an error needs to know about the command's connection. */
 interface ConnectionState {
   /** Whether the command has tried to connect and has not succeeded. */
   isPending: boolean
-  /** The client's name, if it is connected in Ceph's protocol. */
-  nameOnCeph?: string
+  /** The client, once it is connected. */
+  client?: Pick<Rados, 'name' | 'protocol'>
 }
 
 /** Runs a command line. @returns the exit code (common/exit-code.ts). */
@@ -79,11 +79,17 @@ export async function main(
     return await runWithConnection(rest, globals, io, connection)
   } catch (error) {
     const status = await explain(error, io, (code) => failedCode(words, code, !connection.isPending))
-    const { nameOnCeph } = connection
-    if (nameOnCeph !== undefined && error instanceof SepiolaError && BARE_DENIAL.test(error.message))
-      io.err(`note: the capabilities of ${nameOnCeph} may not allow this; 'ceph auth ls' shows them`)
+    if (connection.client && error instanceof SepiolaError) noteDenial(error, connection.client, io)
     return status
   }
+}
+
+/** Names the probable cause of a denial that gives none. Sepiola's monitors give theirs, and its OSDs answer EPERM as Ceph's do. */
+function noteDenial({ code, message }: SepiolaError, { name, protocol }: Pick<Rados, 'name' | 'protocol'>, io: CliIo): void {
+  if (!BARE_DENIAL.test(message)) return
+  const cause = `note: the capabilities of ${name} may not allow this`
+  if (protocol === 'ceph') io.err(`${cause}; 'ceph auth ls' shows them`)
+  else if (code === 'EPERM' && name !== 'client.admin') io.err(`${cause}; 'sepiola auth ls' shows them to an administrator`)
 }
 
 function asksForVersion([verb = '', ...args]: readonly string[], { help, mon, conf, dir }: Globals): boolean {
@@ -124,7 +130,7 @@ async function runWithConnection(words: readonly string[], globals: Globals, io:
     connection.isPending = false
     // No user can interrupt an embedded command.
     if (io.cutOff) rados.limitWaits()
-    if (rados.protocol === 'ceph') connection.nameOnCeph = rados.name
+    connection.client = rados
     onFound(rados)
     return rados
   }

@@ -74,7 +74,9 @@ test('caps are enforced by name on the command line, and a removed client is out
   writeFileSync(file, await cluster.ok('auth', 'get-or-create', 'client.limited', 'mon', 'allow r', 'osd', 'allow r pool=p'))
   const as = (...args: string[]) => cluster.run(...args, '--keyring', file, '--name', 'client.limited')
   expect((await as('rados', '-p', 'p', 'get', 'a', '-')).code).toBe(0)
-  expect((await as('rados', '-p', 'p', 'rm', 'a')).stderr).toMatch(/EPERM|not permitted|may not/i)
+  expect((await as('rados', '-p', 'p', 'rm', 'a')).stderr).toMatch(
+    /not permitted\nnote: the capabilities of client.limited may not allow this/,
+  )
   expect((await as('osd', 'out', '0')).stderr).toMatch(/access denied/)
   const wrong = await cluster.run('auth', 'caps', 'client.limited', 'osd', 'allow everything')
   expect([wrong.code, wrong.stderr]).toEqual([22, expect.stringMatching(/osd capability parse failed, stopped at 'everything'/)])

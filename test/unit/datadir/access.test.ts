@@ -82,6 +82,8 @@ test('a timeout suggests starting a monitor that has exited, unless it has been 
     fs.writeFileSync(paths.log(own, 'mon.a'), `${JSON.stringify({ level: 50, error })}\n`)
     return withDownMonitors(own, new SepiolaError('ETIMEDOUT', 'no answer')).message
   }
-  expect(messageAfter('its store is damaged')).toContain('sepiola cluster start mon.a')
+  expect(messageAfter('its store is damaged')).toContain(
+    "A quorum needs 1 of 1 monitors. Start a monitor with 'sepiola cluster start mon.a",
+  )
   expect(messageAfter('mon.a has been removed from the cluster; its store can no longer be used')).toBe('no answer')
 })
