@@ -1,5 +1,7 @@
 // The settings of a simulation: validation, defaults, and the seeds selected by environment variables.
+
 import { checkOptions, type OptionTypes, unknownName } from '../../src/base/mod.ts'
+import { BUCKET_NAME_RULE } from '../../src/rgw/common/bucket-names.ts'
 import { isBucketName } from '../../src/rgw/mod.ts'
 import { checkRange, daemonOptions, invalid } from '../config/options.ts'
 import { checkChoices } from '../config/settings/checks.ts'
@@ -59,7 +61,7 @@ export function settingsOf(asked: SeedsOptions, hasBody: boolean) {
   if (typeof intensity !== 'number' || !(intensity >= 0 && intensity <= 10))
     throw invalid(`intensity must be from 0 to 10, not ${intensity}`)
   for (const name of buckets) {
-    if (!isBucketName(name)) throw invalid(`invalid bucket name '${name}': use 3 to 63 characters from a-z, 0-9, '.' and '-'`)
+    if (!isBucketName(name)) throw invalid(`invalid bucket name '${name}': use ${BUCKET_NAME_RULE}`)
   }
   if (rgw === 0 && buckets.length > 0) throw invalid("option 'buckets' needs a gateway, but rgw is 0")
   return {

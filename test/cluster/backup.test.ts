@@ -74,6 +74,19 @@ test('a truncated backup in a folder is named, and is not restored', async () =>
   expect(restore).toMatchObject({ code: 3, stdout: expect.stringContaining('INCOMPLETE'), stderr: expect.stringContaining('warning: ') })
 })
 
+test('a copy that lacks objects is completed as the refusal advises', async () => {
+  const [target, s3] = [join(folder, 'completed'), clientOf(other, other)]
+  await s3.createBucket({ Bucket: 'notes' })
+  for (const Key of ['a', 'b']) await s3.putObject({ Bucket: 'notes', Key, Body: Key })
+  await other.ok('backup', 'create', target)
+  const restore = ['backup', 'restore', target, '--bucket', 'notes', '--as', 'notes-copy']
+  await other.ok(...restore)
+  await s3.deleteObject({ Bucket: 'notes-copy', Key: 'b' })
+  expect(await other.run(...restore)).toMatchObject({ code: 1, stderr: expect.stringContaining("pass --prefix '' to add the objects") })
+  await other.ok(...restore, '--prefix', '')
+  expect((await s3.listObjectsV2({ Bucket: 'notes-copy' })).Contents?.map(({ Key }) => Key)).toEqual(['a', 'b'])
+})
+
 test.skipIf(previous.whyNot)('the previous release verifies and prunes a repository, and this release continues it', async () => {
   const target = join(folder, 'shared')
   const old = (...args: string[]) => run(process.execPath, [join(previous.folder, 'dist/sepiola.js'), 'backup', ...args, target])

@@ -1,8 +1,10 @@
 // The parsers and checks of single values, for the rows of the table of settings that need more than a line.
+
 import { isIP } from 'node:net'
 import { parseSize, UsageError } from '../../../src/base/mod.ts'
 import { isHostName, whyS3NamesInvalid } from '../../../src/datadir/s3-names.ts'
 import { isInImage } from '../../../src/datadir/server-folder.ts'
+import { BUCKET_NAME_RULE } from '../../../src/rgw/common/bucket-names.ts'
 import { parsePublicUrl } from '../../../src/rgw/http/proxies.ts'
 import { invalid, type S3User } from '../options.ts'
 import type { SettingText } from './row.ts'
@@ -61,7 +63,7 @@ export async function checkBucketNames(names: readonly string[]): Promise<void> 
   if (names.length === 0) return
   const { isBucketName } = await import('../../../src/rgw/mod.ts')
   const wrong = names.find((name) => !isBucketName(name))
-  if (wrong !== undefined) throw invalid(`invalid bucket name '${wrong}': use 3 to 63 characters from a-z, 0-9, '.' and '-'`)
+  if (wrong !== undefined) throw invalid(`invalid bucket name '${wrong}': use ${BUCKET_NAME_RULE}`)
 }
 
 /** Returns the URL without a trailing slash, or undefined for ''. @throws SepiolaError EINVAL. */

@@ -1,9 +1,11 @@
 // The S3 gateway's data in a backup: buckets, identities and the other records, master keys, and the settings of its pools. All of it is
 // read at one consistent cut (cut.ts).
+
 import { pb } from '../../../proto/mod.ts'
 import { compareUtf8, requireLatestFormat, SepiolaError, utf8 } from '../../base/mod.ts'
 import { absent } from '../../librados/mod.ts'
 import { type OSDMap, type Pool, PoolFlag } from '../../maps/mod.ts'
+import { BUCKET_NAME_RULE } from '../../rgw/common/bucket-names.ts'
 import { isBucketName } from '../../rgw/mod.ts'
 import { openUnchecked } from '../../rgw/service/admin/open-store.ts'
 import type { Store } from '../../rgw/service/store.ts'
@@ -107,7 +109,7 @@ function bucketStep(context: RestoreContext, pools: TargetPools, section: Sectio
     name: `bucket ${name}`,
     async conflicts() {
       if (!(await absent(rados.openPool(META_POOL, { namespace: 'root' }).then((io) => io.stat(name))))) return false
-      if (!standIns) return true
+      if (!standIns) return { remedy: "choose a name that is not in use, or pass --prefix '' to add the objects that it lacks" }
       // The step reports a damaged record as lost, and changes nothing.
       const saved = await unlessDamaged(savedBucket(context, section))
       if (!saved) return false
@@ -158,7 +160,7 @@ async function planBucket(context: RestoreContext, pools: TargetPools): Promise<
   const { name = '', as, key, prefix } = context.selection ?? {}
   const [{ tenant }, target] = [splitBucketName(storedName(name)), storedName(as ?? name)]
   if (as !== undefined && !(isBucketName(splitBucketName(target).name) && splitBucketName(target).tenant === tenant))
-    throw new SepiolaError('EINVAL', `invalid bucket name '${as}': expected a valid S3 bucket name${tenant && ` after '${tenant}/'`}`)
+    throw new SepiolaError('EINVAL', `invalid bucket name '${as}': expected ${BUCKET_NAME_RULE}${tenant && ` after '${tenant}/'`}`)
   const [section] = selectedBuckets(context)
   if (!section) return []
   if (key === undefined && prefix === undefined)

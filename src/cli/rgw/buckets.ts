@@ -2,6 +2,7 @@
 
 import { SepiolaError } from '../../base/mod.ts'
 import { SERVER_ROOT_UID } from '../../datadir/layout.ts'
+import { BUCKET_NAME_RULE } from '../../rgw/common/bucket-names.ts'
 import {
   type BulkOptions,
   bucketStats,
@@ -77,8 +78,7 @@ export const BUCKET_COMMANDS = [
     run: async (store, given) => {
       const bucket = given.must('bucket')
       const { name, tenant } = splitBucketName(bucket)
-      if (!isBucketName(name))
-        throw new SepiolaError('EINVAL', `invalid bucket name '${name}': expected 3 to 63 characters from a-z, 0-9, '.' and '-'`)
+      if (!isBucketName(name)) throw new SepiolaError('EINVAL', `invalid bucket name '${name}': expected ${BUCKET_NAME_RULE}`)
       const owner = await ownerBehind(store, (await ownerOf(store, given)) ?? (await firstUser(store)))
       if (((await store.accounts.find(owner))?.tenant ?? tenantOf(owner)) !== tenant)
         throw new SepiolaError('EINVAL', `'${owner}' cannot own '${bucket}': choose an owner in the bucket's tenant`)

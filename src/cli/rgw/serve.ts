@@ -5,6 +5,7 @@ import { createSecureContext } from 'node:tls'
 import { type Logger, Options, textOf } from '../../base/mod.ts'
 import { whyS3NamesInvalid } from '../../datadir/s3-names.ts'
 import { followConfig } from '../../msg/monclient/follow-config.ts'
+import { BUCKET_NAME_RULE } from '../../rgw/common/bucket-names.ts'
 import { checkKey, isBucketName, type Rgw, type RgwOptions, startRgw } from '../../rgw/mod.ts'
 import { command, type FlagValues, inGroup } from '../common/declaration.ts'
 import { wholeNumber } from '../common/globals.ts'
@@ -68,8 +69,7 @@ async function firstUserOf(values: Flags, io: CliIo): Promise<Pick<RgwOptions, '
   if (secretKey === undefined) throw new UsageError('--access-key requires --secret-key-file or --secret-key')
   checkKey({ accessKey, secretKey })
   const invalid = buckets?.find((name) => !isBucketName(name))
-  if (invalid !== undefined)
-    throw new UsageError(`invalid bucket name '${invalid}' for --bucket: expected 3 to 63 lowercase letters, digits, dots and hyphens`)
+  if (invalid !== undefined) throw new UsageError(`invalid bucket name '${invalid}' for --bucket: expected ${BUCKET_NAME_RULE}`)
   return { initialUser: { uid: 'admin', displayName: 'Admin', accessKey, secretKey }, buckets }
 }
 

@@ -1,9 +1,11 @@
 // The rules for the DIR of `sepiola server`. It may contain a cluster and empty folders, which become buckets. This file only reads.
+
 import { type Dirent, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { isSystemEntry, SepiolaError } from '../../base/mod.ts'
 import { holdsCluster, SERVER_FOLDER } from '../../datadir/server-folder.ts'
 import { fileError } from '../../env/node/mod.ts'
+import { BUCKET_NAME_RULE } from '../../rgw/common/bucket-names.ts'
 import { isBucketName } from '../../rgw/mod.ts'
 
 export interface ServerFolder {
@@ -62,9 +64,7 @@ export function surveyServerFolder(dir: string): ServerFolder {
     ...(other.length > 0
       ? [`the files in ${dir} (${listed(names(other))}) are not served: upload them through S3 to make them objects`]
       : []),
-    ...(invalid.length > 0
-      ? [`no bucket is created for ${listed(invalid)} in ${dir}: a bucket name has 3 to 63 characters from a-z, 0-9, '.' and '-'`]
-      : []),
+    ...(invalid.length > 0 ? [`no bucket is created for ${listed(invalid)} in ${dir}: a bucket name has ${BUCKET_NAME_RULE}`] : []),
   ]
   return { dataDir, buckets: names(empty).filter(isBucketName), warnings }
 }

@@ -1,5 +1,8 @@
 // The rules for the names of S3 buckets and Swift containers.
 
+/** The main rule of `isBucketName`, for messages. */
+export const BUCKET_NAME_RULE = "3 to 63 characters from a-z, 0-9, '.' and '-'"
+
 /** Whether a name follows S3's naming rules for general purpose buckets. */
 export const isBucketName = (name: string): boolean =>
   /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) &&

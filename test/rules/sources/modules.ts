@@ -180,6 +180,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'service/store.ts',
       'storage/identities/provider-keys.ts',
       'storage/keys/external-key.ts',
+      'common/bucket-names.ts',
       'common/budget-table.ts',
       'common/threads/demand.ts',
       'common/threads/joined.ts',

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs'
 import { parseSize } from '../../../base/mod.ts'
 import { parsePolicy } from '../../access/policies/parse-policy.ts'
 import { isPublicPolicy } from '../../access/policies/public.ts'
-import { isBucketName } from '../../common/bucket-names.ts'
+import { BUCKET_NAME_RULE, isBucketName } from '../../common/bucket-names.ts'
 import { isHeaderText } from '../../common/header-text.ts'
 import { parseTrustedXml, xmlDocument } from '../../http/xml/mod.ts'
 import { CORS, corsRulesOf } from '../../service/calls/cors.ts'
@@ -146,9 +146,7 @@ const quota = scalar([{ type: ['integer', 'string'] }, { const: false }], (given
   /^(none|off|false|unlimited)$/i.test(given) ? 0 : parseSize('a quota', given, 'B', Math.floor),
 )
 const seed = refined(path, (name) => (statSync(name, { throwIfNoEntry: false })?.isDirectory() ? name : fail(`${name} is not a folder`)))
-const bucketName = refined(text, (name) =>
-  isBucketName(name) ? name : fail("a bucket name has 3 to 63 characters from a-z, 0-9, '.' and '-'"),
-)
+const bucketName = refined(text, (name) => (isBucketName(name) ? name : fail(`a bucket name has ${BUCKET_NAME_RULE}`)))
 const isWord = (value: unknown): boolean => value === false || (isText(value) && !value.trimStart().startsWith('{'))
 
 const bucketFields = record('bucket', {

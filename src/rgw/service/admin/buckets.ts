@@ -10,7 +10,7 @@ import {
   signalOf,
 } from '../../../base/mod.ts'
 import { splitBucketName, storedBucketName } from '../../access/accounts.ts'
-import { isBucketName } from '../../common/bucket-names.ts'
+import { BUCKET_NAME_RULE, isBucketName } from '../../common/bucket-names.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { Version } from '../../storage/buckets/history.ts'
 import { type Bucket, ownedBy } from '../../storage/buckets/layout.ts'
@@ -100,10 +100,7 @@ export function linkBucket(store: Store, name: string, owner: string, newName?: 
     inBucket(name, async () => {
       const tenant = await checkOwner(store, owner, 'own a bucket')
       if (newName !== undefined && !isBucketName(newName))
-        throw new SepiolaError(
-          'EINVAL',
-          `invalid bucket name '${newName}': expected 3 to 63 lower-case letters, digits, '.' or '-' that follow S3's naming rules`,
-        )
+        throw new SepiolaError('EINVAL', `invalid bucket name '${newName}': expected ${BUCKET_NAME_RULE} that follow S3's naming rules`)
       const stored = storedBucketName(tenant, newName ?? splitBucketName(name).name)
       await store.buckets.get(name)
       if (stored !== name && (await store.buckets.find(stored))) throw new S3Error('BucketAlreadyExists', undefined, { BucketName: stored })
