@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate } from 'node:timers'
 import { causesOf } from '../../src/base/causes.ts'
-import { logFailure, processLog, reportedElsewhere, SepiolaError } from '../../src/base/mod.ts'
+import { logFailure, logUnless, processLog, reportedElsewhere, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, deadState, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import type { Exit } from '../../src/datadir/exit-cause.ts'
 import { BACKUP, type ClusterLayout, type DaemonKind, daemonsOf, parseDaemonId, paths } from '../../src/datadir/layout.ts'
@@ -118,6 +118,13 @@ export function inlineRunner(
     failed.set(name, { text: `${how}: ${error.message}`, causes: causesOf(error) })
     if (notice) noteFailure(notice)
   }
+  const unregister = async (name: string, share: LockShare): Promise<void> => {
+    try {
+      removePidFile(dir, name)
+    } finally {
+      await share.release()
+    }
+  }
   const hostingOf = (name: string, share: LockShare, signal: AbortSignal | undefined): Hosting => ({
     name,
     dir,
@@ -129,7 +136,12 @@ export function inlineRunner(
     onFatal(error, ended): void {
       fail(name, 'exited', error)
       daemons.delete(name)
-      removePidFile(dir, name)
+      try {
+        removePidFile(dir, name)
+      } catch (cause) {
+        // The folder may be the reason for the exit, which the listeners must still learn of.
+        logUnless(cause, processLog, `cannot clean up after ${name}`)
+      }
       void ended.then(share.release)
       listeners.onFatal(name, error)
     },
@@ -190,8 +202,7 @@ export function inlineRunner(
       if (!daemon) return
       daemons.delete(name)
       await daemon.hosted.stop()
-      removePidFile(dir, name)
-      await daemon.share.release()
+      await unregister(name, daemon.share)
     },
     async kill(name, signal = 'SIGKILL'): Promise<void> {
       if (signal !== 'SIGKILL' && signal !== 'SIGTERM')
@@ -200,8 +211,7 @@ export function inlineRunner(
       if (signal === 'SIGTERM') return this.stop(name)
       daemons.delete(name)
       await daemon.hosted.kill()
-      removePidFile(dir, name)
-      await daemon.share.release()
+      await unregister(name, daemon.share)
     },
     pause: (name) => setPaused(name, true),
     resume: (name) => setPaused(name, false),

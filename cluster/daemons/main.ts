@@ -146,11 +146,11 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       try {
         await reserving
         await started?.stop()
+        removePidFile(dir, name)
       } catch (error) {
         await fail('could not stop gracefully', error)
       }
       clearInterval(keepAlive)
-      removePidFile(dir, name)
       await lock.release()
     }
     const stop = (reason: string): Promise<void> => (stopping ??= end(reason))

@@ -207,7 +207,7 @@ async function messageOf(error: NodeJS.ErrnoException): Promise<string> {
   if (error.syscall === undefined || error.path === undefined) return error.message
   // A process without free descriptors cannot load the explanations.
   const nodeEnv = await unless(import('../env/node/mod.ts'), 'EMFILE', 'ENFILE')
-  const explanation = nodeEnv?.explainObstacle(error.code ?? '', error.path)
+  const explanation = nodeEnv?.explainObstacle(error.code ?? '', error.path, undefined, error.syscall)
   return explanation === undefined ? error.message : `${error.message}. ${explanation}`
 }
 

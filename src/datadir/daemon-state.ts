@@ -5,6 +5,7 @@ import { existsSync, statSync } from 'node:fs'
 import { causedBy, hasCause } from '../base/causes.ts'
 import { jsonOrUndefined, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import {
+  fileError,
   isRunning,
   lockHolder,
   type ProcessName,
@@ -52,7 +53,11 @@ export function writePidFile(
   replaceFile(paths.pid(dir, daemon), JSON.stringify(file))
 }
 export function removePidFile(dir: string, daemon: string): void {
-  for (const path of [paths.pid, paths.ended, paths.paused]) removeFile(path(dir, daemon))
+  try {
+    for (const path of [paths.pid, paths.ended, paths.paused]) removeFile(path(dir, daemon))
+  } catch (cause) {
+    throw fileError(`${daemon} has stopped, but its pid file cannot be removed`, cause, dir)
+  }
 }
 export const logBytes = (dir: string, daemon: string): number => statSync(paths.log(dir, daemon), { throwIfNoEntry: false })?.size ?? 0
 

@@ -1,5 +1,5 @@
 // A wrong owner, a missing permission and an unsuitable file system are named with a remedy that works, and never as damage.
-import { chmodSync, chownSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { chmodSync, chownSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -119,6 +119,36 @@ describe.runIf(canBeUser)('for a user other than root', () => {
     const closed = await asUser('server', folder, '--address', '127.0.0.1:0')
     expect(closed.stderr).toContain('osd.0 has the mode 0000')
     expect(closed.stderr).not.toMatch(/^warning: .*EACCES/m)
+
+    chmodSync(join(folder, '.sepiola', 'osd.0'), 0o700)
+    chmodSync(folder, 0o300)
+    expect((await asUser('doctor', '--dir', folder)).stdout).toMatch(new RegExp(`^error +permissions .*${folder} has the mode 0300`, 'm'))
+  })
+
+  test('one remedy repairs a whole tree that has become read-only', async () => {
+    const home = join(parent, 'read-only')
+    const [own, target, passphrase] = ['cluster', 'backups', 'passphrase'].map((name) => join(home, name)) as [string, string, string]
+    mkdirSync(home)
+    writeFileSync(passphrase, 'a long passphrase\n')
+    await run('chown', ['-R', `${USER}:${USER}`, home])
+    const backup = ['backup', 'create', target, '--passphrase-file', passphrase]
+    async function expectOneRemedy(tree: string, command: string[], cause: string): Promise<void> {
+      await run('chmod', ['-R', 'a-w', tree])
+      const { stderr } = await asUser(...command, '--dir', own)
+      expect(stderr).toContain(cause)
+      expect(stderr).toContain('has the mode 0500')
+      expect(await run('sh', ['-c', /chmod -R .*/.exec(stderr)?.[0] ?? 'false']), stderr).toMatchObject({ code: 0 })
+      expect(await asUser(...command, '--dir', own)).toMatchObject({ code: 0 })
+    }
+    try {
+      expect(await asUser(...UP, '--dir', own)).toMatchObject({ code: 0 })
+      expect(await asUser(...backup, '--dir', own)).toMatchObject({ code: 0 })
+      await expectOneRemedy(target, backup, `cannot use ${target}`)
+      await expectOneRemedy(own, ['down'], 'has stopped, but its pid file cannot be removed')
+    } finally {
+      await run('chmod', ['-R', 'u+w', home])
+      await asUser('down', '--dir', own)
+    }
   })
 })
 

@@ -4,6 +4,7 @@ import { basename, dirname, isAbsolute, join, parse, relative, resolve } from 'n
 import { placeholderWarnings, textOf } from '../../base/mod.ts'
 import { daemonsOf, hasCluster, paths, readLayout } from '../../datadir/layout.ts'
 import { isOfServer } from '../../datadir/server-folder.ts'
+import { fileError } from '../../env/node/mod.ts'
 import { FILE_SETTINGS, isUrl } from '../../mon/core/backups/settings.ts'
 import type { ScheduleSettings, SettingName } from '../../mon/types.ts'
 import { UsageError } from '../common/io.ts'
@@ -33,7 +34,7 @@ function checkFile(path: string, label: string): void {
     if (!stats.isFile() || stats.size > FILE_MAX_BYTES) throw new Error(`it is not a regular file of at most ${FILE_MAX_BYTES} bytes`)
     accessSync(path, constants.R_OK)
   } catch (error) {
-    throw new UsageError(`cannot read ${path}, which ${label} names: ${(error as Error).message}`)
+    throw new UsageError(fileError(`cannot read ${path}, which ${label} names`, error).message)
   }
 }
 

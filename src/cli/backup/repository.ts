@@ -7,7 +7,7 @@ import { scheduleRows, statusesAt } from '../../backup/status.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { countBuffers, limitYoungGeneration } from '../../env/node/heap.ts'
-import { createNodeEnv } from '../../env/node/mod.ts'
+import { createNodeEnv, fileError } from '../../env/node/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import { withRepositoryOf } from '../../mon/core/backups/commands.ts'
 import { isUrl, locationOf, s3PlaceOf, TARGET_FORMS } from '../../mon/core/backups/settings.ts'
@@ -175,6 +175,12 @@ export interface Creation {
   readonly onProgress?: () => void
 }
 
+/** A repository's folders usually lose their permissions together, so the remedy for a denial covers all of them. */
+function withWholeRemedy(error: Error, { location }: Target): Error {
+  const { code, path } = (error.cause ?? {}) as NodeJS.ErrnoException
+  return code === 'EACCES' && path?.startsWith(`${location}/`) ? fileError(`cannot use ${location}`, error.cause, location) : error
+}
+
 export async function withRepository<T>(
   text: string,
   flags: RepositoryFlags,
@@ -193,7 +199,10 @@ export async function withRepository<T>(
   try {
     const passphrase = await passphraseOf(flags['passphrase-file'], io)
     if (creation) warnOfPlaceholders(io, { 'the passphrase': passphrase })
-    if (!creation || (await Repository.exists(target))) return await action(await Repository.open(env, target, passphrase))
+    if (!creation || (await Repository.exists(target)))
+      return await action(await Repository.open(env, target, passphrase)).catch((error: Error) => {
+        throw withWholeRemedy(error, target)
+      })
     if (!flags['new-repository']) await checkNotDeleted(target, flags)
     await creation.check(target.location)
     const repository = await Repository.create(env, target, passphrase)

@@ -26,7 +26,7 @@ export const unchecked = problem('unchecked')
 /** Splits an error into its cause and its remedy, which is the last of several sentences. A system error is first given its explanation. */
 export function explained(thrown: unknown, otherwise: string): [cause: string, remedy: string] {
   const { message, syscall, code = '', path } = thrown as NodeJS.ErrnoException
-  const obstacle = syscall === undefined ? undefined : explainObstacle(code, path)
+  const obstacle = syscall === undefined ? undefined : explainObstacle(code, path, undefined, syscall)
   const text = obstacle === undefined ? String(message) : `${message}. ${obstacle}`
   const end = text.lastIndexOf('. ')
   return end < 0 ? [`${text}.`, otherwise] : [text.slice(0, end + 1), text.slice(end + 2)]

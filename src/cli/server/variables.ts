@@ -2,6 +2,7 @@
 // that the others can be reported.
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { SETUP_FILE_MAX_BYTES, textOf } from '../../base/mod.ts'
+import { fileError } from '../../env/node/mod.ts'
 import { UsageError } from '../common/io.ts'
 import { secretPath } from '../common/secret-path.ts'
 import { parseSwitch } from '../settings/read.ts'
@@ -20,7 +21,7 @@ function readSmallFile({ name }: Variable, path: string, maxBytes = FILE_MAX_BYT
     if (statSync(path).size > maxBytes) throw new Error(`it is larger than ${maxBytes} bytes`)
     return textOf(readFileSync(path))
   } catch (error) {
-    throw new UsageError(`cannot read ${path}, which ${name} names: ${(error as Error).message}`)
+    throw new UsageError(fileError(`cannot read ${path}, which ${name} names`, error).message)
   }
 }
 

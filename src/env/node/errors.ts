@@ -23,9 +23,9 @@ export function systemError(what: string, cause: unknown, as?: ErrorCode): Sepio
  */
 export function fileError(what: string, cause: unknown, own?: string): SepiolaError {
   if (cause instanceof SepiolaError) return cause
-  const { code = '', path } = cause as NodeJS.ErrnoException
+  const { code = '', path, syscall } = cause as NodeJS.ErrnoException
   const plain = systemError(what, cause)
-  const explanation = explainObstacle(code, path, own)
+  const explanation = explainObstacle(code, path, own, syscall)
   return explanation === undefined ? plain : new SepiolaError(plain.code, `${plain.message}. ${explanation}`, { cause })
 }
 

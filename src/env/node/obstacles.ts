@@ -40,6 +40,9 @@ function treesWith(path: string, own: string): string {
   return trees.map((tree) => commandWord(tree)).join(' ')
 }
 
+/** These calls need access only to the folder that contains the path. */
+const CHANGES_FOLDER = ['unlink', 'rmdir']
+
 function explainDenial(path: string, own: string | undefined): string | undefined {
   const blocker = blockerOf(path)
   if (blocker === undefined) return undefined
@@ -80,10 +83,10 @@ const EXPLANATIONS: Readonly<Record<string, string>> = {
  * Returns the cause and the remedy of a system error, or undefined if the error is of another kind.
  * @param own a folder that belongs to Sepiola alone, so that the remedy may change everything in it.
  */
-export function explainObstacle(code: string, path: string | undefined, own?: string): string | undefined {
+export function explainObstacle(code: string, path: string | undefined, own?: string, syscall = ''): string | undefined {
   if (code !== 'EACCES' || path === undefined || thisSystem === 'windows') return EXPLANATIONS[code]
   try {
-    return explainDenial(resolve(path), own && resolve(own)) ?? DENIED
+    return explainDenial(resolve(path, CHANGES_FOLDER.includes(syscall) ? '..' : '.'), own && resolve(own)) ?? DENIED
   } catch (error) {
     logUnless(error, processLog, `cannot examine ${path}`, isMissingPath, 'EACCES')
     return DENIED // A link on the path leads into a closed folder.

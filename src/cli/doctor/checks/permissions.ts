@@ -1,8 +1,10 @@
 // Checks that this user can use the folder, that its files have one owner, and that other users cannot read its keys.
 import { existsSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { daemonContents, directoryContents } from '../../../datadir/contents.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../../datadir/layout.ts'
-import { assertPermitted } from '../../../datadir/permissions.ts'
+import { assertPermitted, assertReadable } from '../../../datadir/permissions.ts'
+import { isOfServer } from '../../../datadir/server-folder.ts'
 import { commandWord, type FolderContents, surveyFolder } from '../../../env/node/mod.ts'
 import { isOpenToAll } from '../../../env/node/modes.ts'
 import { error, explained, type Finding, ok, orElse, warning } from '../finding.ts'
@@ -21,6 +23,8 @@ export const accessDenied = (thrown: unknown): Finding =>
 
 function obstacleIn(parts: readonly Part[], own: string): Finding | undefined {
   try {
+    // At each start, a server lists its folder for buckets to create.
+    if (isOfServer(own) && existsSync(own)) assertReadable(dirname(own), NOTHING, own)
     for (const [folder, contents] of parts) assertPermitted(folder, contents, own)
     return undefined
   } catch (thrown) {
