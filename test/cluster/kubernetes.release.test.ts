@@ -13,6 +13,8 @@ if (whyNot) console.warn(`the tests on Kubernetes are skipped: ${whyNot}`)
 const SMALL = { resources: { requests: { cpu: '10m', memory: '100Mi' } } }
 const CLUSTER = { ...SMALL, mode: 'cluster', antiAffinity: 'preferred' }
 const hostOf = (host: string) => ({ host, tlsSecret: 'certificate' })
+/** Helm 4's default way of waiting has a race, in which it reports a resource that is still terminating as an error. */
+const UNINSTALL = 'helm uninstall sepiola --wait=legacy --cascade foreground'
 const RESTARTS = 'kubectl get pods --output jsonpath={..restartCount}'
 
 /** Returns what a kubelet, kube-proxy and containerd change by default. */
@@ -75,12 +77,12 @@ describe.skipIf(whyNot).concurrent('Kubernetes', () => {
     expect(report.failures).toEqual([])
     expect(await get(`admin:${password}`, 'https://s3.example.test/')).toContain('<Name>added</Name>')
 
-    await space.sh('helm uninstall sepiola --wait --cascade foreground')
+    await space.sh(UNINSTALL)
     await expect(space.helm('install', CLUSTER)).rejects.toThrow('the volumes of sepiola belong to a server')
     await space.helm('install', values)
     expect(await get(`admin:${password}`, 'https://s3.example.test/photos/cat')).toBe('meow')
 
-    await space.sh('helm uninstall sepiola --wait --cascade foreground')
+    await space.sh(UNINSTALL)
     await space.helm('install', { ...values, persistence: { existingClaim: 'data-sepiola-0' } })
     expect(await get(`admin:${password}`, 'https://s3.example.test/photos/cat')).toBe('meow')
     // Prometheus scrapes a pod at its IP address.

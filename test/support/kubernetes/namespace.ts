@@ -67,7 +67,17 @@ export class Namespace implements AsyncDisposable {
     } finally {
       load.stdin.end('stop\n')
     }
-    return JSON.parse((await replies.next()).value as string)
+    const report: LoadReport = JSON.parse((await replies.next()).value as string)
+    if (report.failures.length > 0) console.error([...report.failures, await this.#history()].join('\n'))
+    return report
+  }
+
+  /** Returns the errors that the ingress controller has answered with, and what has happened to the pods. */
+  #history(): Promise<string> {
+    const columns = 'FIRST:.firstTimestamp,LAST:.lastTimestamp,COUNT:.count,OBJECT:.involvedObject.name,MESSAGE:.message'
+    return this.sh(`tail --lines 60 ~/logs/traefik
+      kubectl get events --sort-by .firstTimestamp --output custom-columns=${columns}
+      kubectl logs statefulset/sepiola --all-pods --timestamps --tail 40`)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -3,7 +3,8 @@ set -euo pipefail
 node=10.78.0.1
 PATH=$(printf '%s:' "$PWD"/clients/{kubernetes-*,etcd,coredns,traefik}/bin)/usr/sbin:/usr/bin
 export PATH HOME=$PWD KUBECONFIG=$PWD/kubeconfig
-start() { "$@" >"logs/$1" 2>&1 & }
+# Linux shares the CPU among sessions. In the session of the tests, the control plane would get less than any one daemon of a pod.
+start() { setsid "$@" >"logs/$1" 2>&1 & }
 retry() { until "$@" >logs/retry 2>&1; do sleep 1; done; }
 
 mkdir logs cni var volumes
@@ -87,7 +88,8 @@ start kube-controller-manager --kubeconfig=kubeconfig --leader-elect=false --sec
 start kube-scheduler --kubeconfig=kubeconfig --leader-elect=false --secure-port=0
 start kubelet --kubeconfig=kubeconfig --config=kubelet.yaml --node-ip=$node
 start coredns
-start traefik --global.checkNewVersion=false --entryPoints.https.address=:443 --entryPoints.https.http.tls --providers.kubernetesIngress
+start traefik --global.checkNewVersion=false --entryPoints.https.address=:443 --entryPoints.https.http.tls --providers.kubernetesIngress \
+  --accessLog --accessLog.filters.statusCodes=404,500-599
 retry kubectl wait --for=condition=Ready node/node
 start kube-proxy --kubeconfig=kubeconfig --feature-gates=KubeletInUserNamespace=true --oom-score-adj=0 --masquerade-all \
   --conntrack-max-per-core=0 --conntrack-tcp-timeout-established=0 --conntrack-tcp-timeout-close-wait=0
