@@ -69,9 +69,10 @@ export function withDownMonitors(folder: string, error: SepiolaError): SepiolaEr
     const full = error.code === 'ETIMEDOUT' ? fullDiskNote(dir) : undefined
     return full === undefined ? error : new SepiolaError('ETIMEDOUT', `${error.message}; ${full}`, { cause: error })
   }
+  const name = down[0]?.name
   const { length: total } = readLayout(dir).monHosts
   const quorum = 2 * down.length >= total ? `A quorum needs ${Math.floor(total / 2) + 1} of ${total} monitors. ` : ''
-  const advice = `Start a monitor with 'sepiola cluster start ${down[0]?.name} --dir ${commandWord(dir)}'`
+  const advice = `Start a monitor with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`
   return new SepiolaError('ETIMEDOUT', `${error.message} (${describeDown(...down)}). ${quorum}${advice}`, { cause: error })
 }
 
