@@ -62,13 +62,14 @@ async function policyOf(Bucket: string): Promise<{ Id?: string; Statement: objec
 async function attempts(bucket: string, headers = {}): Promise<Record<'read' | 'list' | 'write', boolean[]>> {
   async function isAllowed(method: string, path: string): Promise<boolean> {
     const response = await fetch(`${cluster.s3.endpoint}/${bucket}${path}`, { method, headers })
-    expect([200, 403], await response.text()).toContain(response.status)
+    expect([200, 204, 403], await response.text()).toContain(response.status)
     return response.ok
   }
   return {
     read: await Promise.all(KEYS.map((key) => isAllowed('GET', `/${key}`))),
     list: await Promise.all(['', '?prefix=open/'].map((query) => isAllowed('GET', query))),
-    write: await Promise.all(KEYS.map((key) => isAllowed('PUT', `/${key}-new`))),
+    // A policy that denies uploads leaves the deletions that an ACL allows.
+    write: await Promise.all(KEYS.map(async (key) => (await isAllowed('PUT', `/${key}-new`)) || isAllowed('DELETE', `/${key}-new`))),
   }
 }
 
