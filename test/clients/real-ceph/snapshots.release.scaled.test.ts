@@ -23,7 +23,7 @@ const settings = {
 describe.skipIf(release.isMissing)('Ceph 20', () => {
   const useCluster = useCeph(release, { auth: 'none', settings })
 
-  test(`the model holds in at least 98% of ${seeds.length} histories`, { timeout: 600_000 + 2000 * seeds.length }, async () => {
+  test(`the model holds in at least 98% of ${seeds.length} histories`, { timeout: 1_200_000 + 2000 * seeds.length }, async () => {
     const ceph = useCluster()
     const site = await cephSite(ceph, (child) => onTestFinished(() => void child.kill('SIGKILL')))
     const reports = await ceph.unlessCrashed(runHistories(site, seeds))

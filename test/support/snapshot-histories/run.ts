@@ -27,6 +27,8 @@ const BATCH = 50
 const FAILOVERS: readonly Failover[] = ['after', 'during', 'closed', ...Array<Failover>(5).fill('never')]
 /** A client that waits for a lost message waits forever, so each stage of a batch has a limit. */
 const STAGE_MS_MAX = 200_000
+/** Ceph's client has hung twice in a row on Ceph. */
+const REPEATS_MAX = 3
 const HUNG = 'a call received no answer'
 const { SEPIOLA_TEST_SHRINK = '1' } = process.env
 let directories = 0
@@ -98,7 +100,7 @@ export async function runHistories(site: Site, seeds: readonly number[]): Promis
   for (const [number, batch] of Map.groupBy(seeds, (seed) => Math.floor(seed / BATCH))) {
     const [histories, failover] = [batch.map(generateHistory), FAILOVERS[number % FAILOVERS.length]!]
     let errors = await runBatch(site, histories, failover)
-    if (errors.includes(HUNG) && site.replaceClients) {
+    for (let repeat = 0; repeat < REPEATS_MAX && errors.includes(HUNG) && site.replaceClients; repeat++) {
       process.stderr.write(`a client hangs, so the batch from seed ${batch[0]} is repeated with new clients\n`)
       await site.replaceClients()
       errors = await runBatch(site, histories, failover)
