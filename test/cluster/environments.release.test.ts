@@ -119,8 +119,9 @@ test('one S3 client serves successive fixtures, and the variables follow nested 
   passes(await node({ 'suite.js': suite.replace('process.env.AWAITED', 'true') }, ['suite.js']))
 })
 
-test('an old Node gets one sentence from the command and from every entry', async () => {
-  const sentence = 'Sepiola needs Node 22.18 or later, but this is Node 20.11.0.'
+test('an old Node gets the same short message from the command and from every entry', async () => {
+  const message =
+    "Sepiola needs Node 22.18 or later, but this is Node 20.11.0. Install a newer Node. In a project, 'npm install --save-dev node@24' does that for npx and npm's scripts."
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { exports: object }
   const entries = Object.keys(exports).flatMap((path) => (path === './package.json' ? [] : [`sepiola${path.slice(1)}`]))
   const files = {
@@ -131,7 +132,7 @@ test('an old Node gets one sentence from the command and from every entry', asyn
         for (const load of [() => import(entry), async () => require(entry)]) console.log(await load().then(() => entry, (error) => error.message))`,
   }
   const { stdout } = await node(files, ['--require', './old.cjs', 'load.js'])
-  expect(stdout.trim().split('\n')).toEqual(Array(2 * entries.length).fill(sentence))
+  expect(stdout.trim().split('\n')).toEqual(Array(2 * entries.length).fill(message))
   const command = await node(files, ['--require', './old.cjs', join(root, 'dist', 'sepiola.js'), '--version'])
-  expect([command.code, command.stderr]).toEqual([1, `${sentence}\n`])
+  expect([command.code, command.stderr]).toEqual([1, `${message}\n`])
 })

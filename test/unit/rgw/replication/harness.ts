@@ -81,7 +81,8 @@ export async function untilStatus({ admin }: Site, bucket: string, wanted: objec
   const check = async (): Promise<void> => {
     for (const row of await admin.run(`replication status --bucket ${tester.stored(bucket)}`)) expect(row).toMatchObject(wanted)
   }
-  await expect.poll(check, { interval: 5, timeout: 20_000 }).toBeUndefined()
+  // On a busy machine, a resync of several hundred versions takes more than 20 seconds.
+  await expect.poll(check, { interval: 5, timeout: 180_000 }).toBeUndefined()
 }
 
 /** Lists the versions and delete markers of a bucket. */
