@@ -63,14 +63,16 @@ export function fullDiskNote(folder: string): string | undefined {
 
 /** Extends a connection timeout error with the monitors that are down or have a full disk. */
 export function withDownMonitors(folder: string, error: SepiolaError): SepiolaError {
+  if (error.code !== 'ETIMEDOUT') return error
   const dir = resolve(folder)
-  const down = error.code === 'ETIMEDOUT' && hasCluster(dir) ? downMonitors(dir, readLayout(dir)) : []
-  if (down.length === 0) {
-    const full = error.code === 'ETIMEDOUT' ? fullDiskNote(dir) : undefined
+  const layout = hasCluster(dir) ? readLayout(dir) : undefined
+  const down = layout ? downMonitors(dir, layout) : []
+  if (!layout || down.length === 0) {
+    const full = fullDiskNote(dir)
     return full === undefined ? error : new SepiolaError('ETIMEDOUT', `${error.message}; ${full}`, { cause: error })
   }
   const name = down[0]?.name
-  const { length: total } = readLayout(dir).monHosts
+  const total = layout.monHosts.length
   const quorum = 2 * down.length >= total ? `A quorum needs ${Math.floor(total / 2) + 1} of ${total} monitors. ` : ''
   const advice = `Start a monitor with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`
   return new SepiolaError('ETIMEDOUT', `${error.message} (${describeDown(...down)}). ${quorum}${advice}`, { cause: error })
