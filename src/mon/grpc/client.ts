@@ -1,7 +1,6 @@
 // A small client for the monitors' gRPC API. It also serves as an example of how to sign calls: a request is encoded first, and its bytes
 // are signed. It uses the generated codecs, so its tests compare those with the server's protobufjs.
 import { isIP } from 'node:net'
-import { checkServerIdentity } from 'node:tls'
 import { pb } from '../../../proto/mod.ts'
 import type { EntityName } from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
@@ -31,7 +30,7 @@ export interface MonApiClient {
 const NAME_FOR_ADDRESSES = 'monitor.invalid'
 
 export async function createMonApiClient(options: MonApiClientOptions): Promise<MonApiClient> {
-  const grpc = await import('@grpc/grpc-js')
+  const [grpc, { checkServerIdentity }] = await Promise.all([import('@grpc/grpc-js'), import('node:tls')])
   const { env, to, name, secret } = options
   const host = to.host.includes(':') ? `[${to.host}]` : to.host
   const verify: import('@grpc/grpc-js').VerifyOptions = { checkServerIdentity: (_name, peer) => checkServerIdentity(to.host, peer) }
