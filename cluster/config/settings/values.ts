@@ -4,7 +4,7 @@ import { isIP } from 'node:net'
 import { parseSize, UsageError } from '../../../src/base/mod.ts'
 import { isHostName, whyS3NamesInvalid } from '../../../src/datadir/s3-names.ts'
 import { isInImage } from '../../../src/datadir/server-folder.ts'
-import { BUCKET_NAME_RULE } from '../../../src/rgw/common/bucket-names.ts'
+import { BUCKET_NAME_RULE, isBucketName } from '../../../src/rgw/common/bucket-names.ts'
 import { parsePublicUrl } from '../../../src/rgw/http/proxies.ts'
 import { invalid, type S3User } from '../options.ts'
 import type { SettingText } from './row.ts'
@@ -59,9 +59,7 @@ export function checkCorsOrigins(origins: readonly string[]): void {
   if (wrong !== undefined) throw invalid(`invalid CORS origin '${wrong}': expected * or https://NAME[:PORT], with at most one *`)
 }
 
-export async function checkBucketNames(names: readonly string[]): Promise<void> {
-  if (names.length === 0) return
-  const { isBucketName } = await import('../../../src/rgw/mod.ts')
+export function checkBucketNames(names: readonly string[]): void {
   const wrong = names.find((name) => !isBucketName(name))
   if (wrong !== undefined) throw invalid(`invalid bucket name '${wrong}': use ${BUCKET_NAME_RULE}`)
 }
