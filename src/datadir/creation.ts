@@ -100,14 +100,27 @@ export function discardIfOutOfSpace(dir: string, failure: unknown): void {
   }
 }
 
+/** Windows keeps the files that a process has open, such as the stores of a program that exits without stopping its cluster. */
+const isHeldOpen = (error: unknown): boolean => isExpected(error, 'EBUSY', 'EPERM')
+
+/** If a store cannot be removed, cluster.json and the administrator's keyrings are removed nevertheless. */
+function clearAroundOpenStores(dir: string): void {
+  try {
+    clearDirectory(dir)
+  } catch (error) {
+    if (isHeldOpen(error)) removeContents(dir, directoryContents, [join(dir, MARK)])
+    throw error
+  }
+}
+
 /** Removes the directory of a temporary cluster. Foreign files are kept, along with the folders that contain them. */
 export function removeTemporaryCluster(dir: string): void {
   try {
-    clearDirectory(dir)
+    clearAroundOpenStores(dir)
     removeFile(paths.lock(dir))
     removeEmptyFolder(dir)
   } catch (error) {
-    // Another daemon is removing it too, or Windows keeps the files that this process has open.
-    logUnless(error, processLog, `cannot remove ${dir}`, isMissingPath, 'EBUSY', 'EPERM')
+    // A path is missing if another daemon is removing the directory too.
+    logUnless(error, processLog, `cannot remove ${dir}`, isMissingPath, isHeldOpen)
   }
 }
