@@ -11,10 +11,11 @@ export function emitWarning(text: string): void {
   process.emitWarning(first, { type: 'SepiolaWarning', detail: rest.join('\n') })
 }
 
-/** Whether the status counts a missing OSD as up. The monitors learn of a failure only after a while. */
+/** Whether the status overlooks a missing OSD or gateway. The monitors learn of a failure only after a while. */
 function isOutdated({ status, missing }: StartupResult): boolean {
-  const lost = missing.filter(({ name }) => name.startsWith('osd.')).length
-  return status !== undefined && status.osdmap.num_osds - status.osdmap.num_up_osds < lost
+  if (!status) return false
+  const lost = (kind: string): number => missing.filter(({ name }) => name.startsWith(`${kind}.`)).length
+  return status.osdmap.num_osds - status.osdmap.num_up_osds < lost('osd') || (status.health.status === 'HEALTH_OK' && lost('rgw') > 0)
 }
 
 export function healthAtStart(result: StartupResult): string {
