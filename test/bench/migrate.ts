@@ -106,7 +106,7 @@ const generated = createServer((request, response) => {
   const { pathname, searchParams: query } = new URL(request.url ?? '', 'http://source')
   const [, count, key] = /^\/n-(\d+)\/?(.*)$/.exec(pathname) ?? []
   if (key) return void response.writeHead(200, { etag: ETag, 'content-length': body.length }).end(body)
-  if (!query.has('list-type')) return void response.writeHead(404).end()
+  if (!query.has('list-type')) return void response.writeHead(501).end(xmlDocument('Error', { Code: 'NotImplemented' }))
   const from = Number(query.get('continuation-token'))
   const to = Math.min(Number(count), from + Number(query.get('max-keys')))
   const Contents = [...range(from, to)].map((n) => ({ Key: keyOf(n), LastModified: '2020-01-01T00:00:00Z', ETag, Size: body.length }))
