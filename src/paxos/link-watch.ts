@@ -101,12 +101,16 @@ export class LinkWatch {
   }
   /**
    * The number of bad links. A link that has just fallen silent counts too, or a monitor would be preferred for being the last to notice an
-   * outage. A monitor that could not lead a majority ranks below every monitor that could.
+   * outage. A monitor that could not lead a majority ranks below every monitor that could, and lower still if its suspect links that answer
+   * would not help. Otherwise its voters would blame their good links for its defeats, and never get ahead of it.
    */
   get handicap(): number {
     const { now } = this.#host
     const bad = this.#running((link) => !link.isUsable || now - Math.max(link.waitingSince ?? now, link.heardAt) >= this.#timelyMs).length
-    return bad === 0 || this.reachesMajority ? bad : bad + this.#config.count
+    if (bad === 0 || this.reachesMajority) return bad
+    const { count } = this.#config
+    const heard = this.#running((link) => link.isUsable || this.#answers(link)).length
+    return bad + (1 + heard >= majorityOf(count) ? count : 2 * count)
   }
   #running(test: (link: Link) => boolean): number[] {
     return [...this.#links].filter(([rank, link]) => !this.#host.isDead(rank) && test(link)).map(([rank]) => rank)
@@ -117,7 +121,11 @@ export class LinkWatch {
 
   /** Returns true if the link works at the moment. The old messages that an outage has held back arrive before that. */
   answers(rank: number): boolean {
-    return this.#host.now - (this.#links.get(rank)?.answeredAt ?? 0) < this.#config.leaseMs
+    const link = this.#links.get(rank)
+    return link !== undefined && this.#answers(link)
+  }
+  #answers({ answeredAt }: Link): boolean {
+    return this.#host.now - answeredAt < this.#config.leaseMs
   }
 
   /** Called for every message from a peer. */
