@@ -63,5 +63,5 @@ function compareIn(pool: string, osds: number, commands: readonly CephCommand[],
   })
 }
 
-compareIn('a replicated pool', 1, REPLICATED, seedsFor({ long: 40, campaign: 260 }).map(drawHistory))
+compareIn('a replicated pool', 1, REPLICATED, seedsFor({ long: 40, campaign: 260 }, [488_919_575]).map(drawHistory))
 if (atLeast('release')) compareIn('an erasure-coded pool', 3, ERASURE_CODED, seedsFor({ release: 40, campaign: 100 }).map(drawHistory))

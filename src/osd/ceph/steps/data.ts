@@ -89,11 +89,12 @@ function truncate(run: OpContext, { offset, length }: Op, _input: Uint8Array, po
   checkExtent(run, offset ?? 0, length ?? 0)
   return resize(run, offset ?? 0)
 }
-/** Zeroing up to the end of the object truncates it. */
+/** Zeroing up to the end of the object truncates it. Ceph takes a removed head that has clones for an empty object here. */
 function zero(run: OpContext, op: Op, input: Uint8Array, pool: Pool): StepReturn {
   const [offset, length] = [op.offset ?? 0, op.length ?? 0]
   const { objectBytesMax } = run.limits
-  const reachesEnd = run.exists && length > 0 && offset + length >= run.size && offset < objectBytesMax && length <= objectBytesMax
+  const hasHead = run.exists || (run.context.info?.snapshots?.clones.length ?? 0) > 0
+  const reachesEnd = hasHead && length > 0 && offset + length >= run.size && offset < objectBytesMax && length <= objectBytesMax
   if (reachesEnd) return offset < run.size ? truncate(run, op, input, pool) : undefined
   if (isAppendOnly(pool)) fail('EOPNOTSUPP')
   checkExtent(run, offset, length)

@@ -102,6 +102,10 @@ export class ClassObject {
   get isReadable(): boolean {
     return this.#readStored ? this.#run.context?.info !== undefined : this.exists
   }
+  /** @internal Whether the omap may be listed. For Ceph's clients an absent object has an omap, whose listing can fail as it does on Ceph. */
+  get isListable(): boolean {
+    return this.exists || this.#readStored !== undefined
+  }
   get size(): number {
     return this.#run.size
   }

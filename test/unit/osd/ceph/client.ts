@@ -36,11 +36,11 @@ export const extent = (code: number, offset: number, length: number, text = ''):
   )
 export const write = (text: string, offset = 0): OsdStep => extent(StepCode.write, offset, text.length, text)
 export const append = (text: string): OsdStep => extent(StepCode.append, 0, text.length, text)
-export const call = (name: string, method: string): OsdStep =>
+export const call = (name: string, method: string, input: Uint8Array = new Uint8Array()): OsdStep =>
   step(
     StepCode.call,
-    (w) => w.u8(name.length).u8(method.length),
-    (w) => w.raw(utf8(name + method)),
+    (w) => w.u8(name.length).u8(method.length).u8(0).u32(input.length),
+    (w) => w.raw(utf8(name + method)).raw(input),
   )
 export const [read, remove] = [step(StepCode.read), step(StepCode.remove)]
 

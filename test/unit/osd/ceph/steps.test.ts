@@ -123,6 +123,22 @@ test('a clone is named by its context, and an older context is refused on reques
   expect(text((await client.run('cloned', [read], { snap: 2 })).data)).toBe('abcd')
 })
 
+test('zeros beyond the largest object change nothing in a removed head that has clones, and fail for an absent object', async () => {
+  const zeros = extent(StepCode.zero, 70_000, 128 << 20)
+  await client.run('whiteout', [write('abcd')])
+  await client.run('whiteout', [remove], { snapSeq: 5, snaps: [3] })
+  expect(await client.result('whiteout', [zeros], { snapSeq: 5, snaps: [3] })).toBe(0)
+  expect(await client.result('whiteout', [read])).toBe(-errno.ENOENT)
+  expect(await client.result('never written', [zeros])).toBe(-errno.EFBIG)
+})
+
+test('a method cannot list the omap of an object that the operation has created and removed', async () => {
+  const snapshot = new Writer().u8(1).u8(1).u32(16).str('i2').str('b').u8(1).u32(0).finish()
+  const setSnapshot = call('rbd', 'group_snap_set', snapshot)
+  expect(await client.result('group', [setSnapshot, remove, setSnapshot])).toBe(-errno.ENOENT)
+  expect(await client.result('group', [setSnapshot])).toBe(0)
+})
+
 test('ENOENT has no version for a read of an absent object, and a lower bound for a failed step', async () => {
   const { userVersion } = await client.run('gone', [write('x')])
   expect(await client.run('gone', [call('rbd', 'get_object_prefix')])).toMatchObject({ result: -errno.ENOENT, userVersion })

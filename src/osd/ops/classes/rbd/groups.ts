@@ -55,7 +55,7 @@ export const groupMethods: ObjectClass = {
   // A snapshot is recorded once as incomplete, and updated when all member images have their snapshots.
   group_snap_set: writes(groupSnap, async (object, snap) => {
     if (snap.id === '' || snap.name === '') fail('EINVAL')
-    const known = object.exists || object.isReadable ? await groupSnaps.values(object) : []
+    const known = object.isListable ? await groupSnaps.values(object) : []
     if (known.some(({ id, name }) => (id === snap.id ? snap.state === INCOMPLETE : name === snap.name))) fail('EEXIST')
     await groupSnaps.at(snap.id).set(object, snap)
   }),

@@ -85,7 +85,7 @@ export const mirrorStatusMethods: ObjectClass = {
   mirror_image_status_remove: writes(str, removeReports),
 
   mirror_image_status_remove_down: writes(nothing, async (object) => {
-    if (!object.exists && !object.isReadable) return
+    if (!object.isListable) return
     for (const table of [localReports, new Table(REMOTE, report)]) {
       for (const [name, found] of await table.list(object)) if (!isUp(object, found)) await table.at(name).remove(object)
     }
