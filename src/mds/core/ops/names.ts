@@ -268,9 +268,9 @@ function renameDemands(request: Request, { from, to, moved, replaced }: Rename):
   ]
   // Ceph's clients expect a rename to change the ctime, and to break their delegations.
   if (isCeph || hasCephHolder(moved)) demands.push([moved, Cap.linkShared])
-  // The reply describes only the moved inode. If the replaced inode is open, revoke linkShared from this client too, so that it refreshes
-  // the link count.
-  if (replaced) demands.push([replaced, Cap.linkShared, isOpen(replaced) || isCeph])
+  // The reply describes only the moved inode. If the replaced inode is open or has another name, revoke linkShared from this client too,
+  // so that it refreshes the link count.
+  if (replaced) demands.push([replaced, Cap.linkShared, isOpen(replaced) || replaced.hasSeveralNames || isCeph])
   if (isCeph && to.inode) for (const dir of directoriesOfLinks(request, to.inode)) demands.push([dir, Cap.fileShared, true])
   return demands
 }

@@ -168,6 +168,18 @@ test('an unlinked file lives as long as it is open, and leaves no data', async (
   while (cluster.pools(0).names('data').length > 0) await sleep(5)
 })
 
+test.for([
+  ['unlink', () => a.unlink('/second')],
+  ['rename', () => a.rename('/other', '/second')],
+] as const)('after %s has removed a hard link, every client counts the remaining links', async ([, removeSecond]) => {
+  for (const path of ['/first', '/other']) await a.writeFile(path, '')
+  await a.link('/first', '/second')
+  const counts = () => Promise.all([a, b].map(async (fs) => (await fs.stat('/first')).nlink))
+  expect(await counts()).toEqual([2, 2])
+  await removeSecond()
+  expect(await counts()).toEqual([1, 1])
+})
+
 test('another user is held to the modes', async () => {
   await a.mkdir('/private', 0o700)
   await a.writeFile('/private/x', 'secret')
