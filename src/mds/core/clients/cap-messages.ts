@@ -18,7 +18,7 @@ import type { OutgoingMessages } from './outgoing.ts'
 import { flushedKey, type Session } from './session.ts'
 
 export interface CapMessagesHost extends PartHost {
-  readonly caps: Pick<Caps, 'ask' | 'drop' | 'kept' | 'revoking' | 'resend' | 'want'>
+  readonly caps: Pick<Caps, 'ask' | 'drop' | 'kept' | 'released' | 'revoking' | 'resend' | 'want'>
   capsChanged(inode: Inode): void
   readonly options: Pick<CoreOptions, 'maxFileSize'>
   readonly outgoing: Pick<OutgoingMessages, 'acknowledge' | 'send'>
@@ -37,8 +37,9 @@ export class CapMessages {
   /** Handles the release of a whole cap. */
   release(session: Session, release: pb.CapRelease): void {
     const cap = session.caps.get(release.ino)
-    if (!cap || cap.id !== release.capId || release.seq < (cap.isCeph ? cap.issueSeq : cap.seq)) return
-    this.#core.caps.drop(cap)
+    if (!cap || cap.id !== release.capId) return
+    if (cap.isCeph) this.#core.caps.released(cap, release.seq)
+    else if (release.seq >= cap.seq) this.#core.caps.drop(cap)
   }
   /** Handles a cap update: the caps that the client keeps and wants, and its dirty attributes. */
   update(session: Session, body: CapsMessage): void {

@@ -25,7 +25,10 @@ import type { Session } from './session.ts'
 interface SentCaps {
   readonly seq: number
   readonly caps: number
+  /** The seq of the latest reply that had carried the cap when this message was sent. */
+  readonly issueSeq: number
 }
+const lastSent = ({ seq, pending, issueSeq }: HeldCap): SentCaps => ({ seq, caps: pending, issueSeq })
 
 /**
  * How a reply treats the exclusive bits of an inode. With 'exclude', one of Ceph's clients receives them if no other client needs them. With
@@ -128,6 +131,7 @@ export class Caps {
     const desired = cap.isCeph ? this.#cephBits(cap, grantable, mayExclude) : Cap.fileShared | this.#fileBits(inode, cap.wanted, grantable)
     this.#give(cap, (SHARED | desired) & grantable)
     cap.issueSeq = cap.seq
+    this.#sent.get(cap)?.push(lastSent(cap))
     if (wanted !== 0) cap.wantedSeq = cap.seq
     if (inode.caps.size > 1 && claim !== 'defer') this.endExclusion(inode, session.id)
     return cap
@@ -175,7 +179,7 @@ export class Caps {
   }
   #nextSeq(cap: HeldCap): void {
     cap.seq++
-    if (this.revoking.has(cap)) this.#sent.get(cap)?.push({ seq: cap.seq, caps: cap.pending })
+    if (this.revoking.has(cap)) this.#sent.get(cap)?.push(lastSent(cap))
   }
 
   /** Queues a native client's request for caps that it needs and does not hold. */
@@ -285,7 +289,7 @@ export class Caps {
     if (!this.revoking.has(cap)) {
       this.revoking.add(cap)
       // One of Ceph's clients may have released the bits before it sees the revoke, and then sends no other answer.
-      this.#sent.set(cap, cap.isCeph ? [{ seq: cap.seq, caps: cap.pending }] : [])
+      this.#sent.set(cap, cap.isCeph ? [lastSent(cap)] : [])
       cap.revokedAt = this.#host.monoMs
     }
     cap.pending &= ~(bits | file)
@@ -295,23 +299,38 @@ export class Caps {
 
   /** Records the caps that the client reports keeping, as of the message with this `seq`. */
   kept(cap: HeldCap, seq: number, caps: number): void {
-    const before = cap.issued
-    if (seq >= cap.seq) {
-      cap.issued &= caps | Cap.pin
-      cap.pending &= cap.issued
-      // A native client that has seen every message holds exactly the pending caps. Ceph's clients also answer while they still flush.
-      if (!cap.isCeph) cap.issued = cap.pending
-      if (cap.issued === cap.pending) this.#settled(cap)
-    } else {
-      const sent = this.#sent.get(cap) ?? []
-      const answered = sent.findLastIndex((t) => t.seq <= seq)
-      if (answered < 0) return
-      // The answered message stays in the list, because one of Ceph's clients answers it again when it has flushed.
-      sent.splice(0, answered)
-      const later = sent.slice(1)
-      cap.issued &= later.reduce((bits, t) => bits | t.caps, caps | Cap.pin | cap.pending)
-      if (cap.issued === cap.pending) this.#settled(cap)
+    if (seq < cap.seq) {
+      this.#keptEarlier(cap, (sent) => sent.seq <= seq, caps)
+      return
     }
+    const before = cap.issued
+    cap.issued &= caps | Cap.pin
+    cap.pending &= cap.issued
+    // A native client that has seen every message holds exactly the pending caps. Ceph's clients also answer while they still flush.
+    if (!cap.isCeph) cap.issued = cap.pending
+    this.#afterAnswer(cap, before)
+  }
+  /**
+   * Records that one of Ceph's clients has released the whole cap, after the reply with this seq. If a later reply has crossed the release,
+   * the client holds the cap again. It will not answer the revokes before that reply, because it did not have the inode then.
+   */
+  released(cap: HeldCap, issueSeq: number): void {
+    if (issueSeq >= cap.issueSeq) this.drop(cap)
+    else this.#keptEarlier(cap, (sent) => sent.issueSeq <= issueSeq, 0)
+  }
+  /** Records the caps that the client kept after the last message for which `isAnswered` holds. Later messages may have added others. */
+  #keptEarlier(cap: HeldCap, isAnswered: (sent: SentCaps) => boolean, caps: number): void {
+    const sent = this.#sent.get(cap) ?? []
+    const answered = sent.findLastIndex(isAnswered)
+    if (answered < 0) return
+    // The answered message stays in the list, because one of Ceph's clients answers it again when it has flushed.
+    sent.splice(0, answered)
+    const before = cap.issued
+    cap.issued &= sent.slice(1).reduce((bits, later) => bits | later.caps, caps | Cap.pin | cap.pending)
+    this.#afterAnswer(cap, before)
+  }
+  #afterAnswer(cap: HeldCap, before: number): void {
+    if (cap.issued === cap.pending) this.#settled(cap)
     if (cap.issued !== before) this.#lost(cap.inode)
   }
   #settled(cap: HeldCap): void {

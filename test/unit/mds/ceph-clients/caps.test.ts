@@ -1,6 +1,6 @@
 // The rules of capabilities that a random history rarely meets.
-import { beforeAll, describe, expect, test } from 'vitest'
-import { CapBit, RequestCode as Op, SetattrBit } from '../../../../src/ceph/mod.ts'
+import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { CapBit, CLIENT_CAP_RELEASE, RequestCode as Op, SetattrBit } from '../../../../src/ceph/mod.ts'
 import { FileSystem, tellMds } from '../../../../src/cephfs/mod.ts'
 import { BATCH_FILES_MAX, WAITS_PER_BATCH } from '../../../../src/mds/core/clients/revoke-ahead.ts'
 import type { CachedInode } from '../../../sim/cephfs-client/inode.ts'
@@ -80,6 +80,32 @@ test("a client that examines another client's new files has them revoked in batc
   await pass(200)
   expect([holding(CapBit.authExcl), holding(CapBit.fileBuffer)]).toEqual([11, created.length])
   for (const i of created.keys()) expect(await modeOf(i)).toBe(i)
+})
+
+// The client has forgotten an inode, and looks it up again before its release arrives. It answers no revoke, as if it lacked the inode.
+test.for([
+  { order: 'before', releaseOf: 'the earlier reply', skipped: 0, isAnswered: true },
+  { order: 'before', releaseOf: 'the revoke', skipped: 1, isAnswered: true },
+  { order: 'after', releaseOf: 'the earlier reply', skipped: 0, isAnswered: false },
+])('a revoke $order a reply that crosses a release with the seq of $releaseOf is answered: $isAnswered', async (crossing) => {
+  const name = `forgotten ${crossing.order} ${crossing.skipped}`
+  await run(fs.writeFile(`/${name}`, ''))
+  const { files, session, ask } = await mount()
+  const { ino, capId, issueSeq } = (await run(files.lookup(ROOT, name))) as CachedInode
+  files.caps.inodes.delete(ino)
+  using _deaf = vi.spyOn(files.caps, 'onMessage').mockReturnValue()
+  if (crossing.order === 'after') await ask(Op.lookup, ROOT, name)
+  let isChanged = false
+  const change = fs.chmod(`/${name}`, 0o600).then(() => (isChanged = true))
+  await pass(200)
+  if (crossing.order === 'before') await ask(Op.lookup, ROOT, name)
+  expect(isChanged).toBe(false)
+
+  session.send(CLIENT_CAP_RELEASE, 0, { caps: [{ ino, capId, issueSeq: issueSeq + crossing.skipped }] })
+  await pass(200)
+  expect(isChanged).toBe(crossing.isAnswered)
+  session.send(CLIENT_CAP_RELEASE, 0, { caps: [files.caps.inodes.get(ino) as CachedInode] })
+  await run(change)
 })
 
 test('a truncation sets the mtime even if the size stays the same', async () => {
