@@ -191,6 +191,18 @@ def a_writer_changes_sizes_and_times_by_itself(a, b):
 
 
 @scenario
+def two_writers_set_the_times_in_turn(a, b):
+    first, second = create(a, "f"), create(b, "f")
+    a.write(first, b"x", 0)
+    b.write(second, b"y", 1)
+    # A writer sets a later time by itself, and asks the MDS for an earlier time.
+    for fs, times in ((a, (5000, 5000)), (b, (4000, 6000)), (a, (7000, 3000)), (b, (8000, 8000)), (a, (1000, 1000))):
+        fs.utime("f", times)
+        for seen in (a.stat("f"), b.stat("f")):
+            same((seen.st_atime.timestamp(), seen.st_mtime.timestamp()), times)
+
+
+@scenario
 def a_large_directory_is_listed_completely(a, b):
     expected = sorted(b"file %d" % n for n in range(1500))
     for name in expected:

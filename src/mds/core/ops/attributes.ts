@@ -100,7 +100,8 @@ function demandsOf({ msg, isCeph }: Request, inode: Inode): CapDemand[] {
   if (mask & (MODE | UID | GID | BTIME) || clears || fscrypt?.auth) demands.push([inode, Cap.authShared], [inode, Cap.authExcl, true])
   if (mask & (MTIME | ATIME | MTIME_NOW | ATIME_NOW | BTIME)) {
     demands.push([inode, inode.isFile ? WRITE | Cap.fileShared : Cap.fileShared])
-    if (isCeph) demands.push([inode, Cap.fileExcl, true])
+    // With `Fw`, libcephfs moves one time forward by itself while it asks for the other. It must flush first, or the reply would undo that.
+    if (isCeph) demands.push([inode, Cap.fileExcl | Cap.fileWr, true])
   }
   return demands
 }
