@@ -3,6 +3,8 @@ import { errno } from '../../../../../src/base/mod.ts'
 import { type ClassDifference, calls } from '../../types.ts'
 import { unstoredOmap } from '../unstored-omap.ts'
 
+const HEADER_EDITS = ['snap_add', 'snap_remove', 'snap_rename']
+
 export const differences: readonly ClassDifference[] = [
   unstoredOmap,
   {
@@ -25,6 +27,12 @@ export const differences: readonly ClassDifference[] = [
     methods: ['snap_add', 'snap_rename'],
     difference: 'A name with a NUL byte fails with EINVAL',
     reason: 'That byte ends a name in a format 1 header, so Ceph would store another name',
+  },
+  {
+    methods: HEADER_EDITS,
+    difference: 'If a later step fails, the header stays as it was',
+    reason: "Ceph edits the header inside its store's cache. A later read can then return the discarded change, with a wrong checksum",
+    excludes: ({ steps }) => steps.some((step, i) => calls(step, ...HEADER_EDITS) && steps.slice(i + 1).some(({ failOk }) => !failOk)),
   },
   {
     methods: ['snapshot_add', 'set_flags'],
