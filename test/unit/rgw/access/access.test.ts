@@ -1,4 +1,5 @@
 // Access control over HTTP: policies, ACLs, ownership, public access blocks and anonymous requests.
+
 import {
   CopyObjectCommand,
   CreateBucketCommand,
@@ -31,6 +32,7 @@ import {
   type S3Client,
 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { isOnCluster } from '../cluster-rados.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 import { sendSigned } from '../wire.ts'
 
@@ -400,7 +402,9 @@ test("a policy costs an owner's requests no reads or writes", async () => {
   const cost = async (call: () => Promise<unknown>): Promise<[reads: number, writes: number]> => {
     await rgw.store.index.flush()
     const counts: [number, number] = [0, 0]
-    rados.fault = ({ oid, kind }) => void (oid.includes(id) && counts[kind === 'read' ? 0 : 1]++)
+    // On a cluster, the latency decides how many of the updates to the pending log share a write.
+    const isCounted = (oid: string): boolean => oid.includes(id) && !(isOnCluster && oid.endsWith('.pending'))
+    rados.fault = ({ oid, kind }) => void (isCounted(oid) && counts[kind === 'read' ? 0 : 1]++)
     await call()
     await rgw.store.index.flush()
     rados.fault = undefined

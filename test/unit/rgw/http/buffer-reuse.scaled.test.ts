@@ -7,6 +7,7 @@ import { limitSpares } from '../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { makeCertificates } from '../../../support/certificates.ts'
 import { seedsFor } from '../../../support/seeds.ts'
+import { isOnCluster } from '../cluster-rados.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { BUCKET, csvOf, prepareTransfers, RawClient, SSE_C, type Transfer, transferOf, until, untilIdle } from '../transfers.ts'
 
@@ -46,7 +47,10 @@ function watchBuffers(): () => number {
 }
 
 describe.each(['HTTP', 'HTTPS'])('over %s', (scheme) => {
-  const paths = Object.entries({ ...uploads, ...downloads }).filter(([name]) => /^(Swift )?(PUT|GET|part$)(?! of several)/.test(name))
+  // In Ceph's protocol, a head's data arrives in one buffer with its attributes, so it is left to the garbage collector.
+  const paths = Object.entries({ ...uploads, ...(!isOnCluster && downloads) }).filter(([name]) =>
+    /^(Swift )?(PUT|GET|part$)(?! of several)/.test(name),
+  )
 
   test.each(paths)('%s frees its buffers', async (_name, path) => {
     const fixture = scheme === 'HTTP' ? plain : secure
