@@ -15,6 +15,7 @@ export {
   supportsType,
 } from './common/checksum/mod.ts'
 export { isCode, S3Error } from './common/errors.ts'
+export { isShallow } from './common/json.ts'
 export { ensurePools, type IoCtx, type RgwRados } from './common/rados.ts'
 export { ServiceError } from './common/service-error.ts'
 export { type LocalS3, localS3 } from './gateway/local-client.ts'

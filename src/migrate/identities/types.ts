@@ -1,6 +1,6 @@
 // Users, groups and policies as an export describes them, before they are created in this cluster.
 import { jsonOrUndefined, SepiolaError } from '../../base/mod.ts'
-import type { AccessKey, User } from '../../rgw/for-migration.ts'
+import { type AccessKey, isShallow, type User } from '../../rgw/for-migration.ts'
 import type { LeftBehind } from '../report.ts'
 import type { BucketQuotas } from '../s3/types.ts'
 
@@ -39,9 +39,11 @@ export const badExport = (what: string): SepiolaError =>
   )
 
 export type Json = Readonly<Record<string, unknown>>
+const LEVELS_MAX = 64
 export function parseJson(text: string, what: string): unknown {
   const value = jsonOrUndefined(text)
   if (value === undefined) throw badExport(`${what} is not valid JSON`)
+  if (!isShallow(value, LEVELS_MAX)) throw badExport(`${what} is nested more than ${LEVELS_MAX} levels deep`)
   return value
 }
 /** An absent or null value counts as empty. @throws SepiolaError EINVAL for a value of another type. */
