@@ -60,6 +60,11 @@ const DIFFERENCES: Readonly<Record<string, (one: Mismatch) => boolean>> = {
     one.holder === 'bucket, anonymous' &&
     !one.isWider &&
     (isAboutVersions(one) || /tags|public ACL|^CopyObject|missing/.test(one.operation)),
+  'An anonymous GET of a missing key, with `s3:ListBucket` but not `s3:GetObject`': ({ holder, isWider, operation, inMinio }) =>
+    holder === 'bucket, anonymous' &&
+    isWider &&
+    operation === 'GetObject of a missing key' &&
+    inMinio['ListObjects with a prefix'] === true,
   'A Deny for an action on versions, or for `s3:ListBucket`': (one) =>
     !one.isWider &&
     statementsOf(one, 'Deny').some(({ Action, Principal }) =>
@@ -123,7 +128,11 @@ function fixedCases(): Case[] {
     const [holder, ...policy] = make(name)
     return { name, holder, isMigrated: title === 'current', policy, ofUser: holder === 'session' ? [all] : [], folder: 'a' }
   })
-  return [...ofUsers, opened('fixed-open', 'bucket, anonymous'), opened('fixed-signed', 'bucket, signed')]
+  const listable: Case = {
+    ...{ name: 'fixed-listable', holder: 'bucket, anonymous', isMigrated: true, ofUser: [], folder: 'a' },
+    policy: [on('Allow', 'ListBucket', 'fixed-listable', { Principal: { AWS: ['*'] } })],
+  }
+  return [...ofUsers, listable, opened('fixed-open', 'bucket, anonymous'), opened('fixed-signed', 'bucket, signed')]
 }
 
 const documentOf = (Statement: readonly Statement[]): object => ({ Version: '2012-10-17', Statement })

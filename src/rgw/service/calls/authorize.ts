@@ -197,7 +197,7 @@ export function permitHead(call: S3Call, bucket: Bucket, head: Head, asked: Acce
   return head
 }
 
-/** AWS reports a missing key to a caller that can list it. MinIO reports it to a caller that could access it, and to an anonymous caller that can list it. */
+/** AWS reports a missing key to a caller that can list it. MinIO reports it to a caller that could access it. An anonymous caller needs either right. */
 function mayLearnAbsence(call: S3Call, bucket: Bucket, asked: AccessScope): Decision {
   const { key = call.key, action = call.access.action } = asked
   const listing = (inMinio?: MinioQuestion): Decision =>
