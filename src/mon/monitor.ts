@@ -200,6 +200,7 @@ export class MonitorDaemon {
       context: () => this.#context(),
       quorum: () => this.quorum,
       isNew: (service) => store.isEmpty(service),
+      noteAlive: (rank) => this.#members.links.noteAlive(rank),
       sendMemory: (to, service, state) => this.#members.links.send(to, 'MonMemory', { service, state }),
       background: (name, work) => this.#background.add(name, work),
       requestsLostLeader: () => this.#dispatch.termEnded(),

@@ -19,6 +19,8 @@ export interface LeadershipHost {
   quorum(): readonly string[]
   /** Returns true if the service has never committed anything. */
   isNew(service: string): boolean
+  /** A member may have restarted and joined through the leader, while this monitor still takes it for dead. */
+  noteAlive(rank: number): void
   sendMemory(rank: number, service: string, state: Uint8Array): void
   /** Continues a job in the background. It replaces an unfinished job with the same name. */
   background(name: string, work: SlicedWork): void
@@ -91,6 +93,7 @@ export class Leadership {
   /** Sends small states and the first part of a large state immediately, and each further part in a slice of its own. */
   *#shareMemory(rank: number): Slices {
     const host = this.#host
+    host.noteAlive(rank)
     for (const service of host.services) {
       const state = service.exportMemory?.(host.context())
       if (state) host.sendMemory(rank, service.name, state)

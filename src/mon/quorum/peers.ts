@@ -136,12 +136,16 @@ export class PeerLinks {
       return
     }
     const rank = this.rankOf(session)
-    const other = rank === undefined ? undefined : this.#links.get(rank)
-    // The peer is up, so reconnect now. An attempt in progress is left alone, or two monitors would abort each other's attempts forever.
-    if (other?.refused) {
-      other.refused = false
-      this.#reopen(other, 0)
-    }
+    if (rank !== undefined) this.noteAlive(rank)
+  }
+
+  /** Reconnects now to a peer that is known to be up again, and keeps the messages for it meanwhile. */
+  noteAlive(rank: number): void {
+    const link = this.#links.get(rank)
+    // An attempt in progress is left alone, or two monitors would abort each other's attempts forever.
+    if (!link?.refused) return
+    link.refused = false
+    this.#reopen(link, 0)
   }
 
   onReset(session: Session, reason: string): void {

@@ -9,7 +9,7 @@ import { seedsFor } from '../../support/seeds.ts'
 import { MapDriver } from './core/map-driver.ts'
 import { names, started } from './sim-monitors.ts'
 
-const SEEDS = seedsFor({ short: 2, campaign: 50 })
+const SEEDS = seedsFor({ short: 2, campaign: 50 }, [485_967_376])
 const PGS = 1200
 
 test.each(SEEDS)('every monitor reports the states of the newest map, also after it has restarted (seed %i)', async (seed) => {
