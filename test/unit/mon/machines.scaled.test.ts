@@ -8,7 +8,7 @@ import { Rados } from '../../../src/librados/mod.ts'
 import { parseToken, tokenEntity } from '../../../src/mon/mod.ts'
 import type { Announcement, JoinReply, JoinRequest } from '../../../src/mon/types.ts'
 import { formatKey, MonClient, parseKey, parseKeyring } from '../../../src/msg/mod.ts'
-import { seedsFor } from '../../support/seeds.ts'
+import { hasUsualSeeds, seedsFor } from '../../support/seeds.ts'
 
 type Ask = <T = unknown>(args: Record<string, unknown>, data?: object) => Promise<T>
 
@@ -215,7 +215,8 @@ test.each(seeds.filter((seed) => seed % 4 === 1))(
     await start()
     expect(await isRaisedAfter(2000)).toBe(false)
     world.exit('gateway')
-    expect(await isRaisedAfter(3000)).toBe(true)
+    // With some seeds, the network loses the last beacon of the exiting process. Its silence then raises the warning.
+    expect(await isRaisedAfter(hasUsualSeeds ? 3000 : 25_000)).toBe(true)
 
     await update({ rgw: 0 })
     expect(await isRaisedAfter(0)).toBe(false)
