@@ -96,6 +96,10 @@ export class Link {
     this.#transcript?.said.raw(bytes)
     this.#connection?.write([bytes])
   }
+  /** Adds bytes to the stream as a faulty network would, so that they are not part of the handshake that this client signs. */
+  damage(bytes: Uint8Array): void {
+    this.#connection?.write([bytes])
+  }
   /** The number of messages that an MDS has not acknowledged. */
   get unacked(): number {
     return this.#lossless?.unacked.length ?? 0

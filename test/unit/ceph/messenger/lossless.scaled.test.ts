@@ -31,7 +31,7 @@ test(`every message arrives once and in order, through resets, partitions, damag
       () => world.network.breakOne('mds'),
       () => world.cutLinks([['mds', 'a']]),
       () => world.cutLinks([['a', 'mds']]),
-      () => link.sendBytes(world.random.bytes(200)),
+      () => link.damage(world.random.bytes(200)),
       () => session.pause(),
       ...Array.from({ length: 4 }, () => () => {
         world.heal()
