@@ -65,6 +65,8 @@ import type { OsdDaemonOptions, OsdIdentity } from './types.ts'
 import { Withdrawal } from './withdrawal.ts'
 
 const BEACON_INTERVAL_MS = 5000
+/** Less than the time after which a monitor probes an OSD that has left it (mon/suspects.ts). */
+const SECOND_BEACON_MS = 500
 const RETRY_INTERVAL_MS = 1000
 /** The number of epochs after which a PG persists its map epoch even if nothing changed for it. */
 const PERSIST_EVERY_EPOCHS = 50
@@ -174,6 +176,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   readonly clientSessions = new ClientSessions()
   readonly #mapWaiters = new MapWaiters((epoch) => epoch <= this.epoch && !this.#loading.isDue)
   readonly #timers: TimerHandle[] = []
+  #secondBeacon: TimerHandle | undefined
   readonly #sessions = new PeerSessions()
   readonly #peers: FailureDetector
   readonly #reports: Reports = new Reports(this)
@@ -295,6 +298,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     this.#boot.state = 'stopped'
     this.copies.close()
     for (const timer of this.#timers) timer.cancel()
+    this.#secondBeacon?.cancel()
     for (const part of [this.#reports, this.#peers, this.pace, this.holds, ...this.pgs.values()]) part.stop()
     this.#mapWaiters.clear()
   }
@@ -409,7 +413,12 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   }
   /** @internal The previous monitor suspects that this OSD has exited, because its session has closed. */
   onMonitor(): void {
-    this.guard(() => this.#reports.beacon())
+    if (!this.isActive) return
+    const beacon = (): void => this.guard(() => this.#reports.beacon())
+    beacon()
+    // The first beacon may arrive before that monitor has noticed the close, and then proves nothing.
+    this.#secondBeacon?.cancel()
+    this.#secondBeacon = this.env.timers.after(SECOND_BEACON_MS, beacon)
   }
 
   #tick(): void {

@@ -8,7 +8,7 @@ import { SessionImpl } from '../../../src/msg/session.ts'
 import { seedsFor } from '../../support/seeds.ts'
 import { boot, step } from '../scenario.ts'
 
-const seeds = seedsFor({ long: 3, release: 6, campaign: 30 })
+const seeds = seedsFor({ long: 3, release: 6, campaign: 30 }, [261_984_518])
 
 async function start(seed: number, { mons = 3, osds = 3, commitMs = 1 } = {}) {
   const cluster = new SimCluster({ seed, mons, osds, store: 'memory', commitMs, options: { osd_pool_default_size: osds } })
