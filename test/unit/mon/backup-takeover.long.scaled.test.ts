@@ -61,7 +61,9 @@ async function boot(seed: number, declared?: () => BackupProgram['declared']) {
   await cluster.mkfs()
   await world.run(Promise.all(names.map((name) => cluster.start(name))))
   const ask = async (args: object) => {
-    const monitor = cluster.monitors.get(names.find((name) => world.alive(`mon.${name}`)) as string)
+    const running = names.flatMap((name) => (world.alive(`mon.${name}`) && cluster.monitors.get(name)) || [])
+    // The leader's clock schedules the jobs. By the clock of another monitor, which may have jumped, they can be late.
+    const monitor = running.find(({ daemon }) => daemon.isLeader) ?? running[0]
     const { rc, outs, out } = await world.run(monitor?.command(args) ?? Promise.reject(new Error('no monitor runs')))
     return rc < 0 ? Promise.reject(new Error(outs)) : fromUtf8(out)
   }
@@ -75,7 +77,7 @@ async function boot(seed: number, declared?: () => BackupProgram['declared']) {
   return { cluster, world, jobs, overlaps, script, change, warnings, until }
 }
 
-const seeds = seedsFor({ long: 12, campaign: 100 })
+const seeds = seedsFor({ long: 12, campaign: 100 }, [261_984_596])
 test.each(seeds)('jobs never overlap under crashes, partitions, pauses and clock jumps, and go on afterwards (seed %i)', async (seed) => {
   const { cluster, world, jobs, overlaps, script, change, warnings, until } = await boot(seed)
   const { random } = world
