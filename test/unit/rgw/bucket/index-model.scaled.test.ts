@@ -12,7 +12,7 @@ import { checkListing, LISTED, LISTED_KEYS, listedRequest } from '../../../sim/c
 import { seedsFor } from '../../../support/seeds.ts'
 import { copyToCeph, DATA, type Gateway, Gateways, INDEX, listed, STALE_MS, simulate } from './gateways.ts'
 
-const SEEDS = seedsFor({ short: 3, long: 30, campaign: 1000 })
+const SEEDS = seedsFor({ short: 3, long: 30, campaign: 1000 }, [261_985_052])
 const PHASES = 4
 
 async function run(gateways: Gateways, seed: number): Promise<void> {

@@ -69,6 +69,24 @@ test('a head that a killed gateway wrote ahead of its entry is indexed in the ba
     expect([gateways.omapKeys('w'), gateways.omapKeys('p')]).toEqual([[], []])
   }))
 
+test('a gateway that was paused does not continue a session that readers know as closed', () =>
+  simulate(async (gateways) => {
+    const { world } = gateways
+    const { writer, other, bucket } = await inSession(gateways)
+    await putText(writer, bucket, 'c')
+    world.pause(writer.name)
+    await world.sleep(STALE_MS)
+    await other.store.index.recover(bucket)
+    await other.store.objects.peek(bucket, 'c')
+    world.resume(writer.name)
+    for (const key of ['d', 'e']) await putText(writer, bucket, key)
+    writer.latency = ({ pool }) => (pool === INDEX ? Number.POSITIVE_INFINITY : 1)
+    void putText(writer, bucket, 'f', 'new')
+    await world.sleep(10)
+    expect(await other.store.objects.peek(bucket, 'f')).toMatchObject({ etag: 'new' })
+    expect(await listed(other, bucket)).toMatchObject({ f: 'new' })
+  }))
+
 test("a killed gateway's successor lists the data pool once for all buckets, and a damaged bucket holds up no other", () =>
   simulate(async (gateways) => {
     const writer = await gateways.start(0, 'first')

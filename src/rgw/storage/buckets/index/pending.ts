@@ -223,7 +223,9 @@ export class PendingWriter {
   /** Returns the session that a write must record, and opens one for the second write in a short time. */
   #sessionFor(prepares: readonly QueuedPrepare[], nowMs: number): Session | undefined {
     if (!prepares.some(({ operation, guard }) => operation.wantsSession && guard === 'unversioned')) return undefined
-    const { writerSessionMs } = this.#context.limits
+    const { writerSessionMs, pendingStaleMs } = this.#context.limits
+    // After a long pause, another gateway may have removed the session. Readers then trust its heads for good, so it must not return.
+    if (nowMs - this.#wantedMs > pendingStaleMs / 8) this.endSession()
     if (!this.#session && nowMs - this.#wantedMs < writerSessionMs && !this.#isStopped) {
       const session = { tag: newTag(this.#context), leaseEndMs: Number.NEGATIVE_INFINITY, owed: 0, isEnded: false }
       this.#session = session
