@@ -63,7 +63,7 @@ async function boot(seed: number, declared?: () => BackupProgram['declared']) {
   const ask = async (args: object) => {
     const running = names.flatMap((name) => (world.alive(`mon.${name}`) && cluster.monitors.get(name)) || [])
     // The leader's clock schedules the jobs. By the clock of another monitor, which may have jumped, they can be late.
-    const monitor = running.find(({ daemon }) => daemon.isLeader) ?? running[0]
+    const monitor = running.find(({ daemon }) => daemon.role === 'leader') ?? running[0]
     const { rc, outs, out } = await world.run(monitor?.command(args) ?? Promise.reject(new Error('no monitor runs')))
     return rc < 0 ? Promise.reject(new Error(outs)) : fromUtf8(out)
   }
