@@ -138,7 +138,7 @@ describe.skipIf(whyNot).concurrent('Kubernetes', () => {
 
   test('the plain manifest forms a cluster, whose pods all restart without the join token', async () => {
     await using space = await Namespace.create(kubernetes, 'plain')
-    const output = await space.sh(sampleWith('deploy/kubernetes.yaml'))
+    const output = await space.deploy(sampleWith('deploy/kubernetes.yaml'))
     const keys = ['access', 'secret'].map((kind) => new RegExp(`${kind} key +(\\S+)`).exec(output)?.[1]).join(':')
     const request = `kubectl exec sepiola-more-0 -- curl -sS --fail-with-body --cacert /data/sepiola/tls/ca.pem --user '${keys}' \
       --aws-sigv4 aws:amz:us-east-1:s3 --header x-amz-content-sha256:UNSIGNED-PAYLOAD https://sepiola-s3:9000/photos`

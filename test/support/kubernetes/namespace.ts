@@ -34,8 +34,16 @@ export class Namespace implements AsyncDisposable {
     return this.#kubernetes.ok(['bash', '-euo', 'pipefail', '-c', [...functions, script].join('\n')], input)
   }
 
+  /** Like `sh`, for a script that waits for pods. If it fails, the error says what has happened to them. */
+  deploy(script: string, input?: string): Promise<string> {
+    return this.sh(script, input).catch(async (error: Error) => {
+      error.message += `\n${await this.#history()}`
+      throw error
+    })
+  }
+
   async helm(verb: 'install' | 'upgrade', values: object): Promise<void> {
-    await this.sh(`helm ${verb} sepiola ${CHART} --values - --wait`, JSON.stringify(values))
+    await this.deploy(`helm ${verb} sepiola ${CHART} --values - --wait`, JSON.stringify(values))
   }
 
   rootPassword(): Promise<string> {
@@ -77,7 +85,7 @@ export class Namespace implements AsyncDisposable {
     const columns = 'FIRST:.firstTimestamp,LAST:.lastTimestamp,COUNT:.count,OBJECT:.involvedObject.name,MESSAGE:.message'
     return this.sh(`tail --lines 60 ~/logs/traefik
       kubectl get events --sort-by .firstTimestamp --output custom-columns=${columns}
-      kubectl logs statefulset/sepiola --all-pods --timestamps --tail 40`)
+      for pod in $(kubectl get pods --output name); do kubectl logs $pod --prefix --timestamps --tail 40 2>&1 || true; done`)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
