@@ -37,7 +37,7 @@ export class Namespace implements AsyncDisposable {
   /** Like `sh`, for a script that waits for pods. If it fails, the error says what has happened to them. */
   deploy(script: string, input?: string): Promise<string> {
     return this.sh(script, input).catch(async (error: Error) => {
-      error.message += `\n${await this.#history()}`
+      error.message += `\n${await this.#history().catch(String)}`
       throw error
     })
   }
