@@ -10,7 +10,7 @@ function verdictOn(version: string): { passed: boolean; line: string } {
   if (spawnSync('npm', ['install', '--prefix', folder, '--no-save', `node@${version}`], { stdio: 'inherit' }).status !== 0)
     return { passed: false, line: `Node ${version} could not be installed` }
   const node = join(folder, 'node_modules', 'node', 'bin', 'node')
-  const { status } = spawnSync('npx', ['vitest', 'run', 'test/cluster/pack.test.ts'], {
+  const { status } = spawnSync('npx', ['vitest', 'run', 'test/cluster/pack.release.test.ts'], {
     cwd: root,
     stdio: 'inherit',
     env: { ...process.env, PACK_NODE: node },

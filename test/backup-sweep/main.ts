@@ -1,6 +1,6 @@
 // `npm run tool -- backup-sweep`: runs the backup commands of a built program through an HTTP proxy that answers wrongly, against a real cluster.
-// It exits with 1 if a command deleted something intact, or reported a wrong result. test/unit/backup/wrong-answers.long.scaled.test.ts runs the same
-// scenarios in one process, which is much faster.
+// It exits with 1 if a command deleted something intact, or reported a wrong result. test/unit/backup/wrong-answers.release.test.ts runs
+// the same scenarios in one process, which is much faster.
 import { randomBytes } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'

@@ -155,6 +155,6 @@ export async function prepareSweep(subject: Subject, bucket: MemoryBucket, wrong
         same(value, { id: latest, isEqual: true }, value.id === latest ? 'intact data was not restored' : 'an older backup was restored')
     }),
   }
-  return (scenario: Scenario, only: NonNullable<Sweep<Files, unknown>['only']>) =>
+  return (scenario: Scenario, only?: Sweep<Files, unknown>['only']) =>
     sweep(wrong, { ...plans[scenario], kinds: [...WRONG_ANSWERS, 'lost write'], only })
 }

@@ -1,6 +1,6 @@
 // An object with very many omap keys, on real processes and disks. Operations on other objects must continue while it is filled, copied,
 // snapshotted, rolled back, trimmed and removed. Only in the release run: fewer keys would block nothing, and
-// test/unit/osd/ops/large-omap.long.test.ts covers those.
+// test/unit/osd/ops/large-omap.release.test.ts covers those.
 import { expect, test } from 'vitest'
 import { Cluster } from '../support/shipped.ts'
 

@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { CEPH_RELEASES, type CephRelease, NEWEST_CEPH } from '../support/ceph-peer/releases.ts'
 import { useReservedPorts } from '../support/ports.ts'
-import type { BySize } from '../support/size.ts'
+import type { BySize, Size } from '../support/size.ts'
 import { KINDS, type KindName, kindNamed } from '../unit/rgw/owners/kinds.ts'
 import { testFiles } from './places.ts'
 
@@ -33,15 +33,20 @@ const OWNERS_FILES = [
   ...filesNamed('swift/containers', 'swift/objects', 'swift/rules', 'swift/versions', 'swift/same-guards'),
   ...filesNamed('replication/replication.long', 'usage/quotas'),
 ]
-/** These kinds cover an account, a tenant and a foreign caller. */
-const MAIN_KINDS: readonly KindName[] = ["an account's IAM user", 'a user in a tenant', 'a caller from another account']
+/** The first run in which a kind has all files. These kinds cover an account, a tenant and a foreign caller. */
+const MAIN_KINDS: { readonly [kind in KindName]?: Size } = {
+  "an account's IAM user": 'long',
+  'a user in a tenant': 'release',
+  'a caller from another account': 'release',
+}
 
 function asOwner(kind: KindName): Variant {
   // A guest cannot configure replication, as owners/boundaries.test.ts shows.
   const all = OWNERS_FILES.filter((file) => !(kindNamed(kind).isGuest && file.includes('/replication/')))
+  const firstRun = MAIN_KINDS[kind]
   return {
     name: `as ${kind}`,
-    files: MAIN_KINDS.includes(kind) ? { long: all } : { release: OWNERS_SELECTION, campaign: all },
+    files: firstRun ? { [firstRun]: all } : { release: OWNERS_SELECTION, campaign: all },
     open: async () => ({ variables: { SEPIOLA_TEST_OWNER: kind } }),
   }
 }
@@ -93,7 +98,7 @@ function onCeph(release: CephRelease): Variant {
 
 const onSepiola: Variant = {
   name: "on Sepiola through Ceph's protocol",
-  files: { long: STORAGE_SELECTION, campaign: STORAGE_FILES },
+  files: { release: STORAGE_SELECTION, campaign: STORAGE_FILES },
   async open() {
     await useReservedPorts()
     const { UpCluster } = await import('../support/program.ts')

@@ -90,7 +90,7 @@ export const regressions: readonly Regression[] = [
   {
     workload: 'backup',
     seed: 6,
-    heldBy: 'test/unit/backup/images.long.test.ts',
+    heldBy: 'test/unit/backup/images.long.scaled.test.ts',
     found: "a restore was killed while it renamed an image, and a killed backup's queued request made the next backup's snapshot",
   },
   { workload: 'migration', seed: 2, found: 'a write whose response was lost was repeated, which left a duplicate version' },

@@ -52,7 +52,7 @@ async function run(sim: Simulation): Promise<void> {
   assert(recorded > KEYS / 2, `only ${recorded} deletions are recorded`)
 }
 
-test.for(seedsFor({ short: 1, long: 3, release: 40 }))('the history has every deletion or a gap (seed %i)', async (seed) => {
+test.for(seedsFor({ short: 1, release: 40 }))('the history has every deletion or a gap (seed %i)', async (seed) => {
   await Cluster.simulate(
     { seeds: [seed], buckets: [Bucket], faults: ['crash', 'pause', 'partition', 'network', 'disk'], timeoutMs: 900_000 },
     run,

@@ -1,4 +1,4 @@
-// The arguments of `sepiola bucket restore`. test/browser/restore.test.ts runs it against a server.
+// The arguments of `sepiola bucket restore`. test/browser/restore.release.test.ts runs it against a server.
 import { expect, test } from 'vitest'
 import { pastTimeOf } from '../../../src/cli/common/past-time.ts'
 import { runCommandInside } from '../../support/run-command.ts'

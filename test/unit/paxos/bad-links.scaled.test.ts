@@ -82,7 +82,7 @@ const quorumOf = (cluster: PaxosCluster): readonly number[] | undefined => clust
 describe.each([3, 5])('%i monitors', (count) => {
   describe.each(Object.keys(faults))('%s', (fault) => {
     test.each(Object.keys(shapes))('%s', (shape) => {
-      for (const seed of seedsFor({ short: 1, long: 6 }, [488_919_477])) {
+      for (const seed of seedsFor({ short: 1, release: 6 }, [488_919_477])) {
         const cluster = started(seed + 1000 * Object.keys(shapes).indexOf(shape), count)
         const { rng } = cluster
         const unplaced = Array.from({ length: count }, (_, rank) => rank)

@@ -171,7 +171,7 @@ async function createBuckets(store: Store): Promise<Buckets> {
   return { plain, outdated, deleted, versioned: await buckets.setVersioning('v', 'Enabled') }
 }
 
-test.each(seedsFor({ short: 2, long: 6, release: 100, campaign: 300 }))(
+test.each(seedsFor({ short: 2, release: 100, campaign: 300 }))(
   'seed %i: crashes between linked writes lose no acknowledged change, and leak nothing',
   async (seed) => {
     const report = await runOnServer({ seed, rareSites: seed % 3 === 0 ? 0 : 0.5 }, async (server, cluster) => {

@@ -214,7 +214,7 @@ async function scenario(gateways: Gateways): Promise<void> {
   await expectAccounted(store, gateways.rados, true)
 }
 
-test.for(seedsFor({ short: 4, long: 20, release: 300 }))('shared data lives exactly as long as its references (seed %i)', (seed) =>
+test.for(seedsFor({ short: 4, release: 300 }))('shared data lives exactly as long as its references (seed %i)', (seed) =>
   simulate(scenario, new Gateways(seed)),
 )
 

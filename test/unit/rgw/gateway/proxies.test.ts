@@ -1,4 +1,4 @@
-// Requests that a reverse proxy has changed. test/clients/proxies.test.ts uses real proxies.
+// Requests that a reverse proxy has changed. test/clients/proxies.release.test.ts uses real proxies.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CONSOLE_HEADER, describeClient } from '../../../../src/rgw/http/console-client.ts'
 import { TrustedProxies } from '../../../../src/rgw/http/proxies.ts'

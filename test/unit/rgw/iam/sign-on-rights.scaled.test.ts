@@ -60,7 +60,7 @@ const documents: Readonly<Record<string, string>> = {
 }
 const NAMES = Object.keys(documents)
 
-test.each(seedsFor({ short: 8, long: 40, release: 200 }))('sign-ins and administration follow the model, seed %i', async (seed) => {
+test.each(seedsFor({ short: 8, release: 200 }))('sign-ins and administration follow the model, seed %i', async (seed) => {
   const { below } = seededRandom(seed)
   const pick = <T>(list: readonly T[]): T => list[below(list.length)] as T
   for (const [name, document] of Object.entries(documents)) await addPolicy(name, document)

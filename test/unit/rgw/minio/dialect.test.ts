@@ -1,5 +1,5 @@
-// Policies in MinIO's dialect: their stored forms, public ACLs, and the warnings. test/clients/minio-policies.test.ts compares their meaning
-// with MinIO's.
+// Policies in MinIO's dialect: their stored forms, public ACLs, and the warnings. test/clients/minio-policies.release.scaled.test.ts
+// compares their meaning with MinIO's.
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { warningsLogger } from '../../../../src/base/log.ts'
 import { bucketPolicyFromMinio, policyForMinio, policyFromMinio } from '../../../../src/rgw/service/identities/minio-dialect.ts'

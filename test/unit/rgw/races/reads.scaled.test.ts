@@ -1,14 +1,14 @@
 // A read returns one whole version, whatever another client does to its object between two of the gateway's reads. The pools are in memory
-// and have no leases, like Ceph's. test/cluster/races.scaled.test.ts has the same table on real OSDs.
+// and have no leases, like Ceph's. test/cluster/races.release.scaled.test.ts has the same table on real OSDs.
 import { test } from 'vitest'
 import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { RACES, runRace, startLocalSite } from '../../../support/races/between-reads.ts'
 import { CHANGES } from '../../../support/races/objects.ts'
 import { READS } from '../../../support/races/reads.ts'
-import { atLeast, sampled, sized } from '../../../support/size.ts'
+import { sampled, sized } from '../../../support/size.ts'
 
 const overwrites = RACES.filter(({ change }) => change === CHANGES['an overwrite by PUT'])
-const chosen = [...new Set([...overwrites, ...sampled(RACES, 23), ...(atLeast('long') ? sampled(RACES, 5) : [])])]
+const chosen = [...new Set([...overwrites, ...sampled(RACES, 23)])]
 
 test.for(Object.entries(READS).filter(([, read]) => !read.needsConsole))(
   '%s returns one whole version',

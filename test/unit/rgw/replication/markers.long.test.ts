@@ -1,4 +1,4 @@
-// The removal of delete markers. Crashes and lost responses are in the `replication` simulation and in wrong-answers.long.scaled.test.ts.
+// The removal of delete markers. Crashes and lost responses are in the `replication` simulation and in wrong-answers.release.test.ts.
 import type { S3 } from '@aws-sdk/client-s3'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { NEWEST_FORMAT } from '../../../../src/base/mod.ts'

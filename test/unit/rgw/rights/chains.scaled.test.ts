@@ -21,11 +21,10 @@ const plan: Plan = makesAllCalls
   ? { calls: [ALL, ALL, ALL], isThorough: true }
   : sized({
       short: { calls: [ALL, 20, 10] },
-      long: { calls: [ALL, 50, 25] },
       release: { calls: [ALL, 300, 100], isThorough: true },
       campaign: { calls: [ALL, ALL, 1000], isThorough: true },
     })
-const callers = Object.entries(kinds).filter((_, n) => makesAllCalls || atLeast('long') || n % 11 === 0)
+const callers = Object.entries(kinds).filter((_, n) => makesAllCalls || atLeast('release') || n % 11 === 0)
 const SEARCH_TIMEOUT_MS = 3_600_000
 
 beforeAll(makeCallsCheap)
@@ -70,7 +69,7 @@ describe('this version', () => {
     expect(rows.slice(1).map((line, index) => line.slice(0, starts[index]?.length))).toEqual(starts)
   })
 
-  if (atLeast('long'))
+  if (atLeast('release'))
     test('every searched operation succeeds for some caller, so no refusal is due to a malformed call', async () => {
       const outcomes: Outcome[] = []
       for (const kind of [...almighty, kinds["an account's root"] as Kind, kinds['a Swift subuser'] as Kind])
@@ -80,7 +79,7 @@ describe('this version', () => {
       expect(exercised().filter((operation) => !outcomes.some(({ succeeded }) => succeeded.has(operation)))).toEqual([])
     })
 
-  if (atLeast('long'))
+  if (atLeast('release'))
     test('the search notices a gain that takes three calls', async () => {
       const { gains } = await world.search(
         { user: 'main-founder', may: ['* a member of main', 'changes a common role'] },

@@ -7,8 +7,7 @@ import { olderVersions } from '../../../../src/rgw/storage/buckets/history.ts'
 import type { Bucket } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
 import { afterChange } from '../../../../src/rgw/workers/replication/states.ts'
-import { atLeast } from '../../../support/size.ts'
-import { sweep, WRONG_ANSWERS, WrongAnswers } from '../../../support/wrong-answers.ts'
+import { sweep, WrongAnswers } from '../../../support/wrong-answers.ts'
 import { addTarget, type Site, startSites } from './harness.ts'
 
 const KEY = 'key'
@@ -98,8 +97,6 @@ describe.each(['sepiola', 's3'])('to a target of the type %s', (target) => {
     '%s is replicated exactly, whichever request is answered wrongly',
     async ([, scenario], { annotate }) => {
       const { runs, failures } = await sweep(wrong, {
-        // Outside the release run, each request gets every wrong answer either once or lastingly.
-        only: ({ kind, at, lasts }) => atLeast('release') || (WRONG_ANSWERS.indexOf(kind) + at) % 2 === Number(lasts),
         async prepare() {
           const [source, copy] = await bucketsFor(target)
           const change = await scenario(source, copy)

@@ -5,7 +5,6 @@ import { apiParts } from '../../../dashboard/server/routes.ts'
 import { silentLogger } from '../../../src/base/mod.ts'
 import { Cluster } from '../../../src/entry/library.ts'
 import { apiCaller } from '../../support/dashboard.ts'
-import { atLeast } from '../../support/size.ts'
 
 async function routesOf(cluster: Cluster): Promise<[method: string, path: string][]> {
   const runner = { isInline: true, states: () => [], faults: () => ({}), partitioned: () => [], cuts: () => [] }
@@ -23,7 +22,7 @@ test('no route waits without a limit, and a route that gives up says what it has
   await using cluster = await Cluster.start({ mons: 1, osds: 1, mds: 1, buckets: ['photos'], dashboard: true })
   const api = await apiCaller(cluster.dashboard)
   // A change may wait for 50 seconds.
-  const routes = (await routesOf(cluster)).filter(([method]) => atLeast('release') || method === 'GET')
+  const routes = await routesOf(cluster)
   await cluster.stopDaemon('osd.0')
   const name = 's3://photos/k'
   const query = new URLSearchParams({

@@ -12,7 +12,7 @@ import { canRead, expectedOf, outcomeOf, READS } from '../support/races/reads.ts
 import { Client, newBucket, type Site } from '../support/races/site.ts'
 import { MEANWHILE, raceUpload, UPLOADS } from '../support/races/uploads.ts'
 import { ROOT_KEY } from '../support/server.ts'
-import { sampled, sized } from '../support/size.ts'
+import { sized } from '../support/size.ts'
 import { ThreadedServer } from './gateway-threads/harness.ts'
 
 const STRIPE_BYTES = 4 << 20
@@ -88,19 +88,19 @@ const uploads = Object.entries(MEANWHILE).flatMap(([what, meanwhile]) =>
 )
 
 describe.for([
-  { where: 'a server', start: startServer, stride: 19 },
-  { where: 'a cluster', start: startCluster, stride: 23 },
-])('on $where', ({ start, stride }) => {
+  { where: 'a server', start: startServer },
+  { where: 'a cluster', start: startCluster },
+])('on $where', ({ start }) => {
   let site: RunningSite
   beforeAll(async () => {
     site = await start()
   }, PATIENTLY.timeout)
   afterAll(() => site?.[Symbol.asyncDispose](), PATIENTLY.timeout)
 
-  test.for(sampled(transfers, stride))('all reads of $name', PATIENTLY, ({ kind, change }) => changeInMidTransfer(site, kind, change))
+  test.for(transfers)('all reads of $name', PATIENTLY, ({ kind, change }) => changeInMidTransfer(site, kind, change))
 
   // Another gateway may use a bucket's earlier record for five seconds, so the uploads use the gateway that makes the change.
-  test.for(sampled(uploads, 5))('$name', PATIENTLY, ({ form, meanwhile }) => raceUpload({ ...site, first: site.second }, form, meanwhile))
+  test.for(uploads)('$name', PATIENTLY, ({ form, meanwhile }) => raceUpload({ ...site, first: site.second }, form, meanwhile))
 
   test('a stalled upload holds up neither versioning nor the deletion of its bucket through the other gateway', PATIENTLY, async () => {
     for (const name of ['versioning is enabled, and the key is written', 'the bucket is deleted'])
@@ -120,7 +120,7 @@ test.for(['local', 'remote'])(
       await using site = await startLocalSite(...clients)
       expect(site.gateways[0].store.context.pools.data.leasing).toBe(leasing)
       // The whole table would take ten minutes on real OSDs.
-      const stride = sized({ long: 101, release: 11, campaign: 3 })
+      const stride = sized({ release: 11, campaign: 3 })
       for (const race of RACES.filter((_, n) => n % stride === 0)) await runRace(site, race, 2)
     } finally {
       for (const rados of clients) await rados.close()

@@ -8,7 +8,7 @@ import { seedsFor } from '../../support/seeds.ts'
 import { boot, step } from '../scenario.ts'
 
 type Effect = Omit<LinkFault, 'from' | 'to'>
-const seeds = seedsFor({ long: 1, release: 3, campaign: 30 }, [3, 39, 58, 142])
+const seeds = seedsFor({ release: 3, campaign: 30 }, [3, 39, 58, 142])
 const CUT: Effect = { loss: 1 }
 
 async function start(seed: number, { osds = 3, minSize = 2 } = {}) {

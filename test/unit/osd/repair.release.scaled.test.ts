@@ -280,7 +280,7 @@ test('the earlier records of replaced and deleted objects are not served', async
 })
 
 test('after damage to a table, each outdated object that is served has been named', async () => {
-  for (const seed of seedsFor({ long: 2, campaign: 40 })) {
+  for (const seed of seedsFor({ release: 2, campaign: 40 })) {
     const random = new SimRandom(seed)
     const { output, outdated } = await afterRepair(() => {
       dropRecovery()

@@ -5,14 +5,14 @@ import { describeTrial, type Trial } from '../damage/plan.ts'
 import { sweep } from '../damage/sweep.ts'
 import { hasProgram, program } from '../support/program.ts'
 import { seedsFor } from '../support/seeds.ts'
-import { atLeast, sized } from '../support/size.ts'
+import { sized } from '../support/size.ts'
 
 const canSweep = process.platform === 'linux' && (await hasProgram('cc'))
-const ENDINGS = sized<('killed' | 'stopped')[]>({ long: ['killed'], release: ['killed', 'stopped'] })
-const SEED = seedsFor({ long: 1 })[0] as number
+const ENDINGS = ['killed', 'stopped'] as const
+const SEED = seedsFor({ release: 1 })[0] as number
 /** The number of trials that are drawn from the whole plan, after the required trials. */
-const DRAWN = sized({ long: 0, campaign: 100 })
-const TIMEOUT_MS = sized({ long: 900_000, release: 3_600_000 })
+const DRAWN = sized({ release: 0, campaign: 100 })
+const TIMEOUT_MS = 3_600_000
 
 type Requirement = (trial: Trial) => unknown
 
@@ -42,7 +42,7 @@ function ofTable(trials: readonly Trial[]): Requirement[] {
 /** Takes a trial for each requirement that the earlier trials do not meet. */
 function sample(trials: Trial[]): Trial[] {
   const chosen: Trial[] = []
-  for (const requirement of [...ALWAYS, ...(atLeast('release') ? ofTable(trials) : [])])
+  for (const requirement of [...ALWAYS, ...ofTable(trials)])
     if (!chosen.some(requirement)) chosen.push(trials.find(requirement) ?? expect.fail(`the plan has no trial for ${requirement}`))
   return [...new Set([...chosen, ...trials.slice(0, DRAWN)])]
 }

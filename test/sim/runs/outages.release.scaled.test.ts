@@ -22,7 +22,7 @@ import { headersOf, type SignedRequestArgs } from '../../unit/rgw/wire.ts'
 const LIMIT_MS = 30_000
 const STRIPE = 64 << 10
 const SERVER = { rgw_stall_timeout_ms: 20_000 }
-const SEEDS = seedsFor({ long: 2, campaign: 40 })
+const SEEDS = seedsFor({ release: 2, campaign: 40 })
 const signal = new AbortController().signal
 
 interface Answer {

@@ -1,6 +1,7 @@
-// Every workload on a few seeds. A seed passes only if all checks of its workload pass, and the counts show that the seeds have reached
-// the events that matter. A failure prints the command that replays it. `npm run tool -- campaign` searches new seeds.
+// Every workload on one seed, and in the release run on enough seeds to reach the events that matter. A seed passes only if all checks
+// of its workload pass. A failure prints the command that replays it. `npm run tool -- campaign` searches new seeds.
 import { expect, test } from 'vitest'
+import { atLeast } from '../support/size.ts'
 import type { Counts, WorkloadName } from './job.ts'
 import { pass } from './pass.ts'
 import { merged } from './workloads.ts'
@@ -149,9 +150,13 @@ const ROWS: readonly Row[] = [
   { guarantee: "S3 is correct in Ceph's protocol", workload: 'ceph-s3', seeds: [7] },
 ]
 
+const firstSeeds: readonly Row[] = ROWS.filter((row) => row === ROWS.find(({ workload }) => workload === row.workload)).map(
+  ({ workload, seeds }) => ({ workload, guarantee: 'its checks pass', seeds: seeds.slice(0, 1) }),
+)
+const rows = atLeast('release') ? ROWS : firstSeeds
 const traces = new Set<string>()
 
-test.for(ROWS.map((row) => [row.workload, row.guarantee, row] as const))('%s: %s', async ([, , row]) => {
+test.for(rows.map((row) => [row.workload, row.guarantee, row] as const))('%s: %s', async ([, , row]) => {
   const { workload, seeds, spareSeeds = [], least = {}, twice } = row
   let counts: Counts = {}
   const tooRare = (): string[] => Object.keys(least).filter((name) => (counts[name] ?? 0) < (least[name] as number))

@@ -17,7 +17,7 @@ import { stamped } from '../support/bytes.ts'
 import { loansOf } from '../support/local-osds.ts'
 import { sepiolaOk } from '../support/program.ts'
 import { ROOT_KEY, runServer } from '../support/server.ts'
-import { atLeast, sized } from '../support/size.ts'
+import { sized } from '../support/size.ts'
 import { headersOf } from '../unit/rgw/wire.ts'
 
 const MIB = 1 << 20
@@ -25,7 +25,7 @@ const MIB = 1 << 20
 const STALLING_BYTES = 16 * MIB - 3
 /** The limits of staging, of a slot, of a stripe and of a head. */
 const EDGES = [MIB / 2, MIB + 1, 4 * MIB - 1, 16 * MIB + 1]
-const ROUNDS = sized({ long: 1, release: 2, campaign: 6 })
+const ROUNDS = sized({ release: 2, campaign: 6 })
 const VARIABLES = {
   MINIO_BROWSER: 'off',
   MINIO_DEFAULT_BUCKETS: 'data',
@@ -178,7 +178,7 @@ test.for(['220M', 'none'])(
     expect(loans.staged_bytes).toBeGreaterThan(0.9 * osd.op_in_bytes)
     expect(loans.leased_bytes).toBeGreaterThan(0.9 * osd.op_out_bytes)
     // If a client disconnects before the OSD's reply, that loan ends only when it expires.
-    if (atLeast('release')) await expectNoLoans(rados)
+    await expectNoLoans(rados)
   },
 )
 

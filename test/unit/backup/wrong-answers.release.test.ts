@@ -6,14 +6,10 @@ import { SepiolaError } from '../../../src/base/mod.ts'
 import { BUCKET, MemoryBucket } from '../../backup-sweep/bucket.ts'
 import { prepareSweep, SCENARIOS, type Subject } from '../../backup-sweep/scenarios.ts'
 import { memoryTarget } from '../../support/memory-target.ts'
-import { sized } from '../../support/size.ts'
 import { WrongAnswers } from '../../support/wrong-answers.ts'
 import { clientOver } from '../rgw/s3-client/harness.ts'
 import type { Files } from './clusters.ts'
 import { backUp, env, kindOf, open, rados, restoreIntact, signal, texts } from './texts.ts'
-
-/** Primes, so that each kind of answer is tried. */
-const EVERY = sized({ long: 11, release: 1 })
 
 function setUp() {
   const [bucket, wrong] = [new MemoryBucket(), new WrongAnswers()]
@@ -38,9 +34,7 @@ function setUp() {
 test.each(SCENARIOS)('%s is right or fails, and deletes nothing intact', async (scenario) => {
   const { bucket, wrong, subject } = setUp()
   const sweep = await prepareSweep(subject, bucket, wrong)
-  let seen = 0
-  // Lost entries and lost writes are the answers that the client cannot recognize.
-  const { runs, failures } = await sweep(scenario, ({ kind }) => ++seen % EVERY === 0 || kind === 'lost entries' || kind === 'lost write')
+  const { runs, failures } = await sweep(scenario)
   expect(failures).toEqual([])
   expect(runs).toBeGreaterThan(0)
 })

@@ -13,7 +13,7 @@ import { seedsFor } from '../support/seeds.ts'
 import { type Credentials, fieldOf, fillBucket, must, probe, type Send, senderOf, type Versions } from './programs/minio-operations.ts'
 import { arn, type Case, caseOf, everything, HOLDERS, type Statement } from './programs/minio-policies.ts'
 
-const SEEDS = seedsFor({ long: 1, campaign: 4 })
+const SEEDS = seedsFor({ release: 1, campaign: 4 })
 const CASES_PER_HOLDER = 7
 const AT_A_TIME = 6
 

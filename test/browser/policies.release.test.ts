@@ -8,7 +8,6 @@ import { builtInPolicies, MINIO_POLICY } from '../../src/rgw/access/policies/bui
 import { type ApiCaller, apiCaller, barriers, hasChromium, launchBrowser, visit } from '../support/dashboard.ts'
 import { sepiolaOk } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
-import { atLeast } from '../support/size.ts'
 
 const Bucket = 'shared'
 const FOLDER = 'homes/ann/'
@@ -24,12 +23,10 @@ const ownPolicies: Record<string, object[]> = {
   'folder-with-path': [allow(['s3:GetObject', 's3:PutObject'], `/${FOLDER}*`), listing('', 'homes/', `${FOLDER}*`)],
   'drop-box-for-texts': [allow(['s3:PutObject'], `/${FOLDER}*.txt`)],
 }
-/** The long run has one user of each kind. */
-const SAMPLE = ['AmazonS3ReadOnlyAccess', 'consoleAdmin', 'readonly', 'writeonly', 'ann']
 const users = [
   ...[...builtInPolicies.keys()].map((policy) => ({ name: policy.slice(policy.lastIndexOf('/') + 1), policy })),
   ...Object.keys(ownPolicies).map((name) => ({ name, policy: undefined })),
-].filter(({ name }) => atLeast('release') || SAMPLE.includes(name))
+]
 
 type Probe = (s3: S3, VersionId: string) => Promise<unknown>
 const list =

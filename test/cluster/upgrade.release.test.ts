@@ -12,7 +12,6 @@ import { commandsInside } from '../support/commands-inside.ts'
 import { divideReservedPorts } from '../support/ports.ts'
 import { previousRelease } from '../support/previous-release.ts'
 import { program, type RunResult, root, run, type S3Keys } from '../support/program.ts'
-import { sized } from '../support/size.ts'
 import { UpgradeLoad } from '../support/upgrade-load.ts'
 import { UpgradeSnapshots } from '../support/upgrade-snapshots.ts'
 import type { Fixture } from '../unit/rgw/harness.ts'
@@ -25,7 +24,6 @@ if (previous.whyNot) console.warn(`the tests of upgrades are skipped: ${previous
 const programs = { old: join(previous.folder, 'dist/sepiola.js'), new: program }
 type Release = keyof typeof programs
 const MACHINES = ['a', 'b', 'c']
-const ROLLED_BACK = sized<readonly string[]>({ long: ['c'], release: MACHINES })
 const PREVIOUS_FORMAT = NEWEST_FORMAT - 1
 const OUTDATED = new RegExp(`supports only format ${PREVIOUS_FORMAT}, but the cluster has been finalized at format ${NEWEST_FORMAT}`)
 
@@ -96,7 +94,7 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     const others = [await start('b', 'join', '--token', first.join.token), await start('c', 'join', '--token', first.join.token)]
     rados = await Rados.connect({ dir: dirOf('a') })
     gateways = [first, ...others].map(({ s3 }) => s3)
-    load = new UpgradeLoad(gateways, sized({ long: 500, release: 150 }))
+    load = new UpgradeLoad(gateways, 150)
     await load.addS3()
     await Promise.all([load.addLibraries('old', previous.folder, dirOf('a')), load.addLibraries('new', root, dirOf('a'))])
     snapshots = new UpgradeSnapshots(rados)
@@ -165,15 +163,15 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
   test('rolls back with all data and users', async () => {
     expect(outputOf(await admin('status'))).toContain("not finalized; run 'sepiola upgrade finalize'")
     outputOf(await admin('account', 'create', '--account-name', 'acme'))
-    for (const machine of ROLLED_BACK) await restart(machine, 'old')
+    for (const machine of MACHINES) await restart(machine, 'old')
     await must(iam('c', 'GetUser', { UserName: 'new' }))
     const { format, releases } = await survey()
     expect(format).toBe(PREVIOUS_FORMAT)
-    expect(releases).toContainEqual(expect.objectContaining({ format: PREVIOUS_FORMAT, daemons: 4 * ROLLED_BACK.length }))
+    expect(releases).toContainEqual(expect.objectContaining({ format: PREVIOUS_FORMAT, daemons: 4 * MACHINES.length }))
   })
 
   test('is upgraded again, and then protects hard-linked files in old and new snapshots', async () => {
-    for (const machine of ROLLED_BACK) await restart(machine, 'new')
+    for (const machine of MACHINES) await restart(machine, 'new')
     await snapshots.check()
     await snapshots.snapshotAndChange('upgraded')
     await snapshots.check()

@@ -8,7 +8,6 @@ import { Cluster } from '../../../../cluster/mod.ts'
 import { readLayout } from '../../../../src/datadir/layout.ts'
 import { mayBeReplaced, recordStores } from '../../../../src/datadir/store-stamps.ts'
 import { runCommandInside } from '../../../support/run-command.ts'
-import { atLeast } from '../../../support/size.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
 const dir = join(parent, '.sepiola')
@@ -89,9 +88,7 @@ const PAIRS = [
   ['last', 'running'],
   ['first', 'second'],
 ] as const
-const rows = PAIRS.flatMap(([files, from], i) =>
-  PARTS.flatMap((part, j) => (atLeast('release') || (i + j) % 4 === 0 ? [{ files, from, part }] : [])),
-)
+const rows = PAIRS.flatMap(([files, from]) => PARTS.map((part) => ({ files, from, part })))
 
 test.each(rows)('$part of the archive $from over the files $files', async ({ files, from, part }) => {
   mix(files, from, part)

@@ -11,7 +11,6 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { type OptionSpec, optionSpecs } from '../../src/base/config/options.ts'
 import { exited, program, spawn } from '../support/program.ts'
 import { runCommandInside } from '../support/run-command.ts'
-import { atLeast } from '../support/size.ts'
 
 const DATA = 'default.rgw.buckets.data'
 const META = 'default.rgw.meta'
@@ -25,7 +24,6 @@ interface Setting {
   readonly undo?: readonly string[]
   /** Whether the server can still read its records, so that it is ready for reads or fails only after the limit. */
   readonly isPartial?: true
-  readonly isRare?: true
 }
 const gatewayCaps = 'client.rgw.a mon "allow rw" osd "allow rwx"'
 const osdCaps = 'osd.0 mon "allow profile osd" osd "allow *"'
@@ -41,12 +39,11 @@ const settings: Readonly<Record<string, Setting>> = {
   'an OSD that is out': { commands: ['osd out 0'], repair: 'osd in 0' },
   'the flag noup': { commands: ['osd set noup', 'osd down 0'], repair: 'osd unset noup' },
   'the flag pause': { commands: ['osd pause'], repair: 'osd unpause' },
-  'a CRUSH weight of 0': { commands: ['osd crush reweight osd.0 0'], undo: ['osd crush reweight osd.0 1'], isRare: true },
+  'a CRUSH weight of 0': { commands: ['osd crush reweight osd.0 0'], undo: ['osd crush reweight osd.0 1'] },
   'a reweight of 0 and the flag noin': {
     commands: ['osd set noin', 'osd reweight 0 0'],
     repair: 'osd in 0',
     undo: ['osd in 0', 'osd unset noin'],
-    isRare: true,
   },
   'a rule that maps nothing': {
     commands: [
@@ -56,7 +53,6 @@ const settings: Readonly<Record<string, Setting>> = {
     ],
     repair: `osd pool set ${META} crush_rule RULE`,
     undo: [`osd pool set ${META} crush_rule replicated_rule`],
-    isRare: true,
   },
   'a min_size of 2': {
     commands: [`osd pool set ${META} size 2`, `osd pool set ${META} min_size 2`],
@@ -66,7 +62,6 @@ const settings: Readonly<Record<string, Setting>> = {
   'flags that stop recovery, and an OSD that was marked down': {
     commands: ['osd set nobackfill', 'osd set norecover', 'osd down 0'],
     undo: ['osd unset nobackfill', 'osd unset norecover'],
-    isRare: true,
   },
   'full ratios and a quota': {
     commands: [
@@ -82,35 +77,31 @@ const settings: Readonly<Record<string, Setting>> = {
       `osd pool set-quota ${DATA} max_bytes 0`,
     ],
     isPartial: true,
-    isRare: true,
   },
   "the gateway's key removed": { commands: ['auth rm client.rgw.a'], repair: `auth get-or-create ${gatewayCaps}` },
   "the gateway's capabilities changed": {
     commands: ['auth caps client.rgw.a mon "allow r"'],
     repair: `auth caps ${gatewayCaps}`,
-    isRare: true,
   },
   'a gateway that may only read': {
     commands: ['auth caps client.rgw.a mon "allow rw" osd "allow r"'],
     repair: `auth caps ${gatewayCaps}`,
-    isRare: true,
   },
   "the administrator's key removed": { commands: ['? auth rm client.admin'] },
-  "the administrator's capabilities changed": { commands: ['auth caps client.admin mon "allow r"'], isRare: true },
+  "the administrator's capabilities changed": { commands: ['auth caps client.admin mon "allow r"'] },
   "the OSD's key removed": { commands: ['auth rm osd.0'], repair: `auth get-or-create ${osdCaps}` },
-  "the OSD's capabilities changed": { commands: ['auth caps osd.0 mon "allow r"'], repair: `auth caps ${osdCaps}`, isRare: true },
+  "the OSD's capabilities changed": { commands: ['auth caps osd.0 mon "allow r"'], repair: `auth caps ${osdCaps}` },
   'both keys changed': {
     commands: ['auth rm osd.0', `auth get-or-create ${osdCaps}`, 'auth rm client.rgw.a', `auth get-or-create ${gatewayCaps}`],
-    isRare: true,
   },
-  'a blocklist entry for this machine': { commands: ['osd blocklist add 127.0.0.1'], repair: 'osd blocklist clear', isRare: true },
+  'a blocklist entry for this machine': { commands: ['osd blocklist add 127.0.0.1'], repair: 'osd blocklist clear' },
   'a deleted pool that may not be created again': {
     commands: ['osd pool rm default.rgw.log default.rgw.log --yes-i-really-really-mean-it', 'config set global mon_max_pg_per_osd 1'],
     repair: 'mon_max_pg_per_osd',
     undo: ['config rm global mon_max_pg_per_osd'],
   },
-  'every option at its minimum': { ...extremes('min'), isRare: true },
-  'every option at its maximum': { ...extremes('max'), isRare: true },
+  'every option at its minimum': extremes('min'),
+  'every option at its maximum': extremes('max'),
 }
 
 interface Server {
@@ -173,7 +164,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-test.each(Object.entries(settings).filter(([, { isRare }]) => atLeast('release') || !isRare))(
+test.each(Object.entries(settings))(
   'a server starts with %s, and serves its data after the repair',
   async (_name, { commands, repair, undo = repair ? [repair] : [], isPartial }) => {
     for (const command of commands) await admin(command)

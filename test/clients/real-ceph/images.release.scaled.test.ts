@@ -46,13 +46,13 @@ describeEachCeph('images', (release) => {
 
   describe.skipIf(lacksQemu)('shared with librbd', () => defineSharedImages('ceph', () => ({ host: host(), rados })))
 
-  test.each(seedsFor({ long: 1, campaign: 4 }))(
+  test.each(seedsFor({ release: 1, campaign: 4 }))(
     'random operations agree with the model, and librbd reads the same (seed %i)',
     async (seed) => {
       await using user = await connectAs(`client.model-${seed}`, 'profile rbd pool=rbd')
       const model = new ImageModel(await user.openPool('rbd'), new SimRandom(seed, 'images'), { prefix: `model-${seed}-` })
       try {
-        while (model.steps < sized({ long: 200, campaign: 1000 })) await model.step()
+        while (model.steps < sized({ release: 200, campaign: 1000 })) await model.step()
         await model.checkAll()
       } catch (cause) {
         throw new Error(`step ${model.steps}: ${(cause as Error).message}\n${model.log.join('\n')}`, { cause })

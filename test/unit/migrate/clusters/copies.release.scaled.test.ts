@@ -9,8 +9,8 @@ import { CLEAN, type DataKind, kinds, migrate, startSite, versionsIn } from './h
 
 const SLOW = { timeout: 3_600_000 }
 const TARGETS_PER_SOURCE = 12
-const KILLS = sized({ long: 2, release: 12, campaign: 60 })
-const SHIFT = new SimRandom(seedsFor({ long: 1 })[0] as number).below(1000) / 1000
+const KILLS = sized({ release: 12, campaign: 60 })
+const SHIFT = new SimRandom(seedsFor({ release: 1 })[0] as number).below(1000) / 1000
 const SESSION_TIMEOUT_MS = 60_000
 
 describe.each(Object.entries<DataKind>(kinds))('%s', (_name, kind) => {

@@ -58,7 +58,7 @@ test('a first start that fails spoils nothing, and of two at one moment one wins
   expect([wrong.code, wrong.stderr]).toEqual([1, expect.stringContaining("'no_such_option'")])
   expect(existsSync(dir)).toBe(false)
   // What only the daemon itself finds out.
-  const classes = join(import.meta.dirname, 'lifecycle.test.ts')
+  const classes = join(import.meta.dirname, 'lifecycle.release.test.ts')
   const failed = await sepiola(['up', '--dir', dir, ...small, '--option', `osd_class_modules=${classes}`, '--detach'])
   expect([failed.code, failed.stderr]).toEqual([1, expect.stringMatching(/osd\.0: cannot load object classes from /)])
 

@@ -217,7 +217,7 @@ describe('one OSD', () => {
   })
 
   test('whatever happens to the files, no wrong file is called complete', async () => {
-    for (const seed of seedsFor({ long: 1, campaign: 40 })) {
+    for (const seed of seedsFor({ release: 1, campaign: 40 })) {
       const [copy, dice] = [copyOf(dir), new SimRandom(seed)]
       await removeRecords(copy, /^Mwhoami/)
       fs.rmSync(join(copy, 'osd.0/db/recovery'), { recursive: true })
