@@ -2,16 +2,12 @@
 // S3 requests continue. The operator does not always wait between the steps, and every third seed also restarts daemons.
 // No request may fail, or wait for long unless a daemon is down. At the end every PG is on three machines, pg_num has followed the data,
 // and the unequal disks are within 5 points of the same fill.
-import { errno, fromUtf8, utf8 } from '../../../../src/base/mod.ts'
 import { type LogSink, SimRandom } from '../../../../src/env/sim/mod.ts'
-import type { Rados } from '../../../../src/librados/mod.ts'
-import type { Announcement, JoinRequest } from '../../../../src/mon/types.ts'
-import { formatKey } from '../../../../src/msg/mod.ts'
 import { checkOsds, scrubAll } from '../../checks/end-checks.ts'
 import type { Counts } from '../../job.ts'
 import { FaultLanes, runScenario, step, type Verdict } from '../../scenario.ts'
-import { ChangingCluster, type CommittedMonMap } from '../membership/cluster.ts'
 import { S3Load } from './load.ts'
+import { GrowingCluster, Operator } from './operator.ts'
 
 const MIB = 1 << 20
 /** The capacity of each machine. Three replicas on three machines can fill them equally only if they are equally large. */
@@ -19,94 +15,6 @@ const MACHINE_BYTES = 24 * MIB
 const STEP_MS = 600_000
 /** Peering and the read lease delay a request. It must never wait for a backfill. */
 const SLOWEST_MS_MAX = 5000
-
-class GrowingCluster extends ChangingCluster {
-  override get daemons(): string[] {
-    return [...new Set([...super.daemons, ...this.osdIds.map((id) => `osd.${id}`)])]
-  }
-  protected override get quorumProblem(): string | undefined {
-    const sizes = [...this.monitors.values()].map(({ quorum }) => quorum.length)
-    return sizes.length === this.places.size && sizes.every((size) => size === sizes.length) ? undefined : `quorums of ${sizes}`
-  }
-}
-
-type DiskUsage = Readonly<Record<'id' | 'kb' | 'kb_used_omap' | 'utilization', number>>
-
-/**
- * Returns the fill of each disk in percent, less the machine's share of metadata. Each machine holds one copy of every PG, so no move can
- * make up for an older machine's additional metadata, which takes several points of so small a disk.
- */
-function fillsOfMachine(disks: readonly DiskUsage[]): number[] {
-  const sum = (field: keyof DiskUsage): number => disks.reduce((total, disk) => total + disk[field], 0)
-  return disks.map(({ utilization }) => utilization - (100 * sum('kb_used_omap')) / sum('kb'))
-}
-
-class Operator {
-  readonly #cluster: GrowingCluster
-  readonly #rados: Rados
-
-  constructor(cluster: GrowingCluster, rados: Rados) {
-    this.#cluster = cluster
-    this.#rados = rados
-  }
-
-  /** Repeats a command that asks for patience. @returns its JSON output. */
-  async ask<T>(args: Record<string, unknown>, data?: object): Promise<T> {
-    const input = data instanceof Uint8Array ? data : data && utf8(JSON.stringify(data))
-    for (; ; await this.#cluster.world.sleep(500)) {
-      const { rc, outs, out } = await this.#rados.monCommand({ ...args, format: 'json' }, input)
-      if (rc === 0) return JSON.parse(fromUtf8(out) || 'null')
-      if (rc !== -errno.EAGAIN) throw new Error(`${JSON.stringify(args)} was refused: ${outs}`)
-    }
-  }
-  async addDisk(host: string, bytes: number): Promise<void> {
-    const cluster = this.#cluster
-    const id = cluster.osdIds.length
-    cluster.osdShapes.set(id, { host, bytes })
-    await cluster.addOsd(id, (keyring) => this.ask({ prefix: 'auth import' }, keyring))
-    while ((await this.ask<{ num_up_osds: number }>({ prefix: 'osd stat' })).num_up_osds <= id) await cluster.world.sleep(200)
-  }
-  /** Follows the order of `sepiola join`: the admission, the OSDs, and the monitor last. */
-  async addMachine(name: string, disks: readonly number[]): Promise<void> {
-    const cluster = this.#cluster
-    const n = cluster.places.size
-    const [uuid, key] = [`0000000${n}-0000-4000-8000-000000000000`, formatKey(new Uint8Array(32).fill(n))]
-    const request: JoinRequest = { uuid, key, name, host: `10.9.0.${n}`, mons: 0, osds: [], mds: 0, rgw: 0 }
-    await this.ask({ prefix: 'machine join' }, request)
-    await this.ask({ prefix: 'machine update', name }, request)
-    for (const bytes of disks) await this.addDisk(name, bytes)
-    cluster.check()
-    const process = cluster.place(name)
-    await cluster.make(process, cluster.monmap as CommittedMonMap)
-    cluster.start(process)
-    while ((await this.ask<{ quorum: number[] }>({ prefix: 'quorum_status' })).quorum.length <= n) await cluster.world.sleep(200)
-    cluster.check()
-  }
-
-  /** Resolves when the balancer has had nothing to do for some time. */
-  async untilBalanced(): Promise<void> {
-    for (let calm = 0; calm < 8; await this.#cluster.world.sleep(1000)) {
-      const { state } = await this.ask<{ state: string }>({ prefix: 'balancer status' })
-      calm = state !== 'busy' && this.#cluster.unconverged === undefined ? calm + 1 : 0
-    }
-  }
-  /** @returns figures for the summary. */
-  async checkEnd(): Promise<Counts> {
-    const cluster = this.#cluster
-    const { nodes } = await this.ask<{ nodes: DiskUsage[] }>({ prefix: 'osd df' })
-    const fills = [...Map.groupBy(nodes, ({ id }) => cluster.osdShapes.get(id)?.host).values()].flatMap(fillsOfMachine)
-    const spread = Math.max(...fills) - Math.min(...fills)
-    if (spread > 5) cluster.violation(`the disks are ${fills} % full: ${JSON.stringify(await this.ask({ prefix: 'balancer status' }))}`)
-    const map = this.#rados.osdMap
-    for (const pg of [...map.pools.keys()].flatMap((pool) => [...map.pgsOfPool(pool)])) {
-      const hosts = new Set(map.pgToUpActing(pg).acting.map((osd) => cluster.osdShapes.get(osd)?.host))
-      if (hosts.size !== 3) cluster.violation(`PG ${pg.pool}.${pg.seed} is on the machines ${[...hosts]}`)
-    }
-    const pgNum = map.poolByName('default.rgw.buckets.data')?.pgNum ?? 0
-    if (pgNum < 32) cluster.violation(`the data pool has only ${pgNum} PGs`)
-    return { pgNum, upmaps: map.pgUpmapItems.size, spreadTenths: Math.round(spread * 10) }
-  }
-}
 
 export async function runGrowSeed(
   seed: number,
@@ -173,9 +81,7 @@ export async function runGrowSeed(
     await cluster.mkfs()
     cluster.startAll()
     const operator = new Operator(cluster, await world.run(cluster.connect('client.operator'), STEP_MS))
-    const charter = { store, size: 1, sizeGrows: true, options: {} } as const
-    const own: Announcement = { name: 'one', host: '10.1.0.1', mons: ['a'], osds: [], mdss: [], rgws: [], charter }
-    await wait('the announcement', operator.ask({ prefix: 'machine announce' }, own))
+    await wait('the announcement', operator.announce(store))
     await wait('the gateway', load.start())
     load.wantedBytes = 0.1 * MACHINE_BYTES
     await step(cluster, 'the first data', () => load.isFilled, STEP_MS)
