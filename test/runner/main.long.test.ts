@@ -23,11 +23,11 @@ async function runProject(files: Record<string, string>, ...args: string[]) {
   const { code, stdout, stderr } = await run(process.execPath, [join(import.meta.dirname, 'main.ts'), 'short', ...args], { cwd })
   const lines = stdout.split('== Summary')[1]?.trim().split('\n').slice(1) ?? []
   const slowest = lines.filter((line) => DURATION.test(line)).map((line) => line.replace(DURATION, ''))
-  return { cwd, code, stderr, slowest, summary: lines.slice(slowest.length).join('\n') }
+  return { cwd, code, stdout, stderr, slowest, summary: lines.slice(slowest.length).join('\n') }
 }
 
 test('the summary names skipped tests, and gives the place and the reason of each kind of failure', async () => {
-  const { code, summary } = await runProject({
+  const { code, stdout, summary } = await runProject({
     a: `${PASSES}
       test('uploads', ({ skip }) => skip('it needs aws'))
       describe.skipIf(true)('rclone', () => { test('syncs', () => {}) })
@@ -46,6 +46,7 @@ test('the summary names skipped tests, and gives the place and the reason of eac
     /\n3 passed, 4 failed, 2 skipped$/,
   ])
     expect(summary).toMatch(expected)
+  expect(stdout, 'the line that reports the failure at once').toMatch(/^failed: test\/b\.test\.ts\n.*It printed: (progress ){500}EBUSY$/m)
   expect(code).toBe(1)
 })
 

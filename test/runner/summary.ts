@@ -5,17 +5,18 @@ import type { Measured } from './durations.ts'
 import type { Unit } from './plan.ts'
 
 const REASON_LENGTH_MAX = 600
+const MESSAGE_LENGTH_MAX = 20_000
 const SLOWEST_COUNT = 20
 
 /** Keeps both ends of a long text, because a message that quotes a program's output has the error at its end. */
-const shortened = (text: string): string =>
-  text.length > REASON_LENGTH_MAX ? `${text.slice(0, REASON_LENGTH_MAX / 2)} [...] ${text.slice(-REASON_LENGTH_MAX / 2)}` : text
+const shortened = (text: string, lengthMax: number): string =>
+  text.length > lengthMax ? `${text.slice(0, lengthMax / 2)} [...] ${text.slice(-lengthMax / 2)}` : text
 
 /** Returns an error's message and its first frame in a test file as one line, so that the end of a log explains the failure. */
-function reasonOf(error: SerializedError | undefined): string {
+function reasonOf(error: SerializedError | undefined, lengthMax: number): string {
   // Vitest appends a query to the URL of a test file.
   const place = /([\w.-]+\.test\.ts)(?:\?[^:]*)?(:\d+)/.exec(error?.stack ?? '')
-  return `${place ? `${place[1]}${place[2]}: ` : ''}${shortened(stripVTControlCharacters(error?.message ?? '').replace(/\s+/g, ' '))}`
+  return `${place ? `${place[1]}${place[2]}: ` : ''}${shortened(stripVTControlCharacters(error?.message ?? '').replace(/\s+/g, ' '), lengthMax)}`
 }
 
 const labelOf = (file: string, variant: string | undefined): string => (variant ? `${file} ${variant}` : file)
@@ -47,9 +48,9 @@ export class Summary implements Reporter {
   }
 
   fail(name: string, error: unknown): void {
-    this.#failed.push(`failed: ${name}\n  ${reasonOf(error as SerializedError | undefined)}`)
-    // Vitest prints reasons only at the end, which can be an hour away.
-    console.log(`\n${this.#failed.at(-1)}`)
+    this.#failed.push(`failed: ${name}\n  ${reasonOf(error as SerializedError | undefined, REASON_LENGTH_MAX)}`)
+    // Vitest prints whole messages only at the end, which can be hours away, and not at all if the run is interrupted.
+    console.log(`\nfailed: ${name}\n  ${reasonOf(error as SerializedError | undefined, MESSAGE_LENGTH_MAX)}`)
   }
 
   /** A variant's files are in a project of its name. */

@@ -37,7 +37,7 @@ export class Namespace implements AsyncDisposable {
   /** Like `sh`, for a script that waits for pods. If it fails, the error says what has happened to them. */
   deploy(script: string, input?: string): Promise<string> {
     return this.sh(script, input).catch(async (error: Error) => {
-      error.message += `\n${await this.#history().catch(String)}`
+      error.message += `\n${await this.#history()}`
       throw error
     })
   }
@@ -80,12 +80,12 @@ export class Namespace implements AsyncDisposable {
     return report
   }
 
-  /** Returns the errors that the ingress controller has answered with, and what has happened to the pods. */
+  /** Returns the errors that the ingress controller has answered with, and what has happened to the pods, or why that cannot be read. */
   #history(): Promise<string> {
     const columns = 'FIRST:.firstTimestamp,LAST:.lastTimestamp,COUNT:.count,OBJECT:.involvedObject.name,MESSAGE:.message'
     return this.sh(`tail --lines 60 ~/logs/traefik
       kubectl get events --sort-by .firstTimestamp --output custom-columns=${columns}
-      for pod in $(kubectl get pods --output name); do kubectl logs $pod --prefix --timestamps --tail 40 2>&1 || true; done`)
+      for pod in $(kubectl get pods --output name); do kubectl logs $pod --prefix --timestamps --tail 40 2>&1 || true; done`).catch(String)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
