@@ -78,11 +78,9 @@ test('several runs have each file once, at its largest size, and record its dura
   expect(readFileSync(join(cwd, 'notes'), 'utf8').trim().split('\n').sort()).toEqual([
     'a long undefined',
     'quotas long undefined',
-    'quotas short a caller from another account',
-    'quotas short a user in a tenant',
     "quotas short an account's IAM user",
   ])
-  expect(slowest).toEqual(expect.arrayContaining(['test/a.scaled.test.ts', 'as a user in a tenant']))
+  expect(slowest).toEqual(expect.arrayContaining(['test/a.scaled.test.ts', "as an account's IAM user"]))
   const after = JSON.parse(readFileSync(join(cwd, 'test/runner/durations.json'), 'utf8'))
   expect(after).toMatchObject({ long: { 'test/a.scaled.test.ts': expect.any(Number) }, release: before.release })
   expect(Object.keys(after.short)).toEqual(['test/unit/rgw/usage/quotas.test.ts'])
