@@ -254,16 +254,25 @@ async function sumsAfter(
   return before && ifPossible(addSums(addSums(before, added), removed, -1))
 }
 
-/** Applies a change atomically. @returns the key's new state, or undefined if the history changed concurrently, or if the link's leader failed. */
+export interface WriteTerms {
+  readonly link?: WriteLink
+  readonly mayWrite?: () => boolean
+}
+
+/**
+ * Applies a change atomically. @param mayWrite is asked directly before the write.
+ * @returns the key's new state, or undefined if the history changed concurrently, the link's leader failed, or `mayWrite` refused.
+ */
 export async function changeHistory(
   context: StoreContext,
   bucketId: string,
   key: string,
   now: History,
   { add, remove, replace, notes = [] }: HistoryChange,
-  link?: WriteLink,
+  { link, mayWrite }: WriteTerms = {},
 ): Promise<{ version: number; newest: readonly Version[]; sums: Sums | undefined; added: Version | undefined } | undefined> {
   const sums = await sumsAfter(context, bucketId, key, now, { add, remove })
+  if (mayWrite?.() === false) return undefined
   const newest = now.newest[0]
   const order = add?.order ?? Math.max(context.env.clock.now() * 1000, newest ? orderOf(newest) + 1 : 0)
   const added = add && pb.RgwVersion.decode(pb.RgwVersion.encode({ ...add.version, id: versionId(order, add.tag) }))

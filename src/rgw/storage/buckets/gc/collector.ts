@@ -4,11 +4,12 @@
 // When an entry is due, the collector claims it, checks whether the stripes are in use, and removes them if they are not. An unnecessary
 // entry is therefore harmless. Stripes that copies share stay until their last piece is collected (references.ts).
 // Entries are omap keys of the form TIME_TAG in a few log objects.
+
 import { pb } from '../../../../../proto/mod.ts'
 import { forEachLimit, isInterruption, logFailure, logUnless, reportedElsewhere } from '../../../../base/mod.ts'
 import { Worker } from '../../../../env/mod.ts'
 import type { WriteLink } from '../../../../librados/contract/write-link.ts'
-import { isCode, S3Error } from '../../../common/errors.ts'
+import { isCode } from '../../../common/errors.ts'
 import { EVEN_IF_FULL, objectExists, type WriteOp } from '../../../common/rados.ts'
 import { threadsOf } from '../../../common/threads/mod.ts'
 import { newTag, type StoreContext } from '../context.ts'
@@ -29,6 +30,7 @@ import {
   versionHeadName,
 } from '../layout.ts'
 import { SpacePressure } from '../space-pressure.ts'
+import { tookTooLong } from './commit-deadline.ts'
 import { collectEarly, type GcLogEntry } from './early.ts'
 import { Readers } from './readers.ts'
 import { dropReference, type GcOwner } from './references.ts'
@@ -187,7 +189,7 @@ export class GarbageCollector {
         EVEN_IF_FULL,
       )
     } catch (error) {
-      if (isCode(error, 'ECANCELED', 'ENOENT')) throw new S3Error('SlowDown', 'The upload took too long. Try again.')
+      if (isCode(error, 'ECANCELED', 'ENOENT')) throw tookTooLong()
       throw error
     }
     intent.name = name

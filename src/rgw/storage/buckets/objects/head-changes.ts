@@ -12,10 +12,9 @@ import { chargedTo, type OpenedObject, type ReadRange, removablePieces, tagValue
 import type { BucketIndex, Outcome, PendingEntry } from '../index/index.ts'
 import { VersioningStartedError } from '../index/pending.ts'
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, withFields } from '../layout.ts'
-import type { Lock } from '../locks.ts'
 import { isRefusedForSpace } from '../space-pressure.ts'
 import type { HeadData } from '../stripes/destination.ts'
-import type { Insertion, RemoveOptions, RemoveResult, StoredHead, Versions } from '../versions/writes.ts'
+import type { RemoveOptions, RemoveResult, StoredHead, VersionOptions, Versions } from '../versions/writes.ts'
 import { type ExpectedHead, HeadWriter } from './head-writer.ts'
 
 /** Called with the head that a change would replace. Throws S3Error to refuse the change. */
@@ -84,7 +83,7 @@ export class HeadChanges {
     key: string,
     record: pb.RgwHead.$Properties,
     data: HeadData,
-    options: { condition?: HeadCondition | undefined; lock?: Lock | undefined },
+    options: VersionOptions,
   ): Promise<StoredHead> {
     const head = withFields(record, { mtimeMs: this.#context.env.clock.now() }) as Head
     try {
@@ -138,7 +137,7 @@ export class HeadChanges {
     first: PendingEntry,
     record: pb.RgwHead.$Properties,
     data: HeadData,
-    options: { condition?: HeadCondition | undefined; blind: boolean; uploadId?: string; lock?: Lock | undefined; imported?: Insertion },
+    options: VersionOptions & { readonly blind: boolean },
   ): Promise<{ head: StoredHead; refused?: unknown }> {
     let pending = first
     const head = withFields(record, { mtimeMs: record.mtimeMs ?? this.#context.env.clock.now() }) as Head
@@ -147,6 +146,10 @@ export class HeadChanges {
       return { head: { ...head, versionId, hasReplaced }, refused }
     }
     let expected: ExpectedHead | undefined = options.blind ? { kind: 'no tails' } : options.imported && { kind: 'absent' }
+    const refuse = (refused: unknown) => {
+      this.#index.complete(bucket, pending, { kind: 'unchanged' })
+      return { head, refused }
+    }
     try {
       for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
         if (!expected) {
@@ -154,13 +157,17 @@ export class HeadChanges {
           try {
             options.condition?.(current?.head)
           } catch (refused) {
-            this.#index.complete(bucket, pending, { kind: 'unchanged' })
-            return { head, refused }
+            return refuse(refused)
           }
           if (current) await this.#deferTails(bucket, key, current)
           expected = current ? { kind: 'tag', tag: tagValue(current.head) } : { kind: 'absent' }
         }
         if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'put')
+        try {
+          options.deadline()
+        } catch (refused) {
+          return refuse(refused)
+        }
         const written = await this.#writer.write(headName(bucket.id, key), head, data, expected)
         if (written) {
           await this.#index.commit(bucket, pending, { kind: 'put', version: written.version, entry: entryOf(head) })
@@ -173,14 +180,12 @@ export class HeadChanges {
     } catch (error) {
       if (isRefusedForSpace(error)) {
         this.#given.gc.pressure.noteError(error)
-        this.#index.complete(bucket, pending, { kind: 'unchanged' })
-        return { head, refused: error }
+        return refuse(error)
       }
       this.#settle(bucket, pending)
       throw error
     }
-    this.#index.complete(bucket, pending, { kind: 'unchanged' })
-    return { head, refused: new S3Error('OperationAborted') }
+    return refuse(new S3Error('OperationAborted'))
   }
 
   /** Replaces a pending entry by a new one. */
@@ -261,12 +266,14 @@ export class HeadChanges {
   /** Rewrites a head's attributes. @throws S3Error NoSuchKey, NoSuchVersion, and any error from `change`. */
   async update(given: Bucket, key: string, change: (head: Head) => pb.RgwHead.$Properties, versionId?: string): Promise<StoredHead> {
     // A full cluster admits this as it does a deletion: it adds no data, and an ACL or a tag may have to change to revoke access.
-    const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
+    const { bucket, pending: first } = await this.prepare(given, key, newTag(this.#context), 'delete')
+    let pending = first
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       let head: Head
       let current: OpenedObject
       try {
         current = await this.#given.open(bucket, key, versionId)
+        if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'delete')
         head = change(current.head) as Head
       } catch (error) {
         this.#index.complete(bucket, pending, { kind: 'unchanged' })

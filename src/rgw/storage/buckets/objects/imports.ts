@@ -3,6 +3,7 @@
 // An import commits like a PUT, so a crash leaks nothing, and it is safe to repeat. It never replaces a version that has an ID. It replaces
 // the null version only with the caller's consent. It sends no event and applies no default of the bucket.
 // A foreign ID does not sort by age, so a page that starts at a deleted imported version lists the key's versions from the newest.
+
 import { createHash } from 'node:crypto'
 import { pb } from '../../../../../proto/mod.ts'
 import { type FormatSource, requireLatestFormat } from '../../../../base/mod.ts'
@@ -11,6 +12,7 @@ import { S3Error } from '../../../common/errors.ts'
 import type { Buckets } from '../buckets.ts'
 import { newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector, Intent } from '../gc/collector.ts'
+import { commitDeadline } from '../gc/commit-deadline.ts'
 import { type History, type HistoryChange, importedOrder, isForeignId, isVersionId, tagOf } from '../history.ts'
 import { type Bucket, encodeRecord, entryOf, type Head, type Metadata, type Piece } from '../layout.ts'
 import { hasObjectLock, type Lock } from '../locks.ts'
@@ -195,6 +197,7 @@ export class Imports {
         if (intent) await gc.renew(intent)
       })
       await writer.finish()
+      const deadline = commitDeadline(this.#context)
       if (intent) await gc.renew(intent)
       const manifest = parts && encodeRecord(pb.RgwManifest, { pieces: parts })
       const head = {
@@ -212,6 +215,7 @@ export class Imports {
         mayBeStored = true
         const { refused } = await objects.heads.replace(now, key, pending, head, manifest ? [manifest] : writer.head, {
           blind: false,
+          deadline,
           condition: (current: Head | undefined) => current && checkReplacement(version, entryOf(current)),
           imported: { id: version.versionId, olderThan: version.olderThan, decide: (now) => changeFor(version, tag, entryOf(head), now) },
         })

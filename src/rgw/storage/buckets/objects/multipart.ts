@@ -11,6 +11,7 @@ import { EVEN_IF_FULL } from '../../../common/rados.ts'
 import type { Digest, StoredChecksum, Upload } from '../../../common/upload.ts'
 import { newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector, Intent } from '../gc/collector.ts'
+import { type CommitDeadline, commitDeadline } from '../gc/commit-deadline.ts'
 import type { BucketIndex } from '../index/index.ts'
 import { readFirst } from '../index/shards/read.ts'
 import { type Bucket, decodeRecord, encodeRecord, type Metadata, type Piece, partKey, UPLOAD_XATTR, uploadName } from '../layout.ts'
@@ -190,6 +191,7 @@ export class Multipart {
     })
     const encrypt = cryptKey && keyStream(cryptKey, piece.tag as string)
     const part: pb.RgwPart.$Properties = { number, tag: piece.tag, stripeSize, pool }
+    let deadline: CommitDeadline
     try {
       await writer.receive(upload, encrypt, async () => {
         if (writer.size > fits) fits = await gauge.expect(key, writer.size, { uploadId, number })
@@ -199,6 +201,7 @@ export class Multipart {
       await writer.finish()
       const { md5, checksum } = upload.digest()
       Object.assign(part, { size: writer.size, etag: md5, checksum, mtimeMs: this.#context.env.clock.now() })
+      deadline = commitDeadline(this.#context)
       if (intent) await this.#gc.renew(intent)
       signal?.throwIfAborted()
     } catch (error) {
@@ -208,7 +211,7 @@ export class Multipart {
       throw error
     }
     try {
-      await this.#commitPart(bucket, key, uploadId, part)
+      await this.#commitPart(bucket, key, uploadId, part, deadline)
     } catch (error) {
       if (intent && isRefusal(error)) await this.#gc.discard(bucket.id, piece, intent)
       throw error
@@ -235,9 +238,10 @@ export class Multipart {
     try {
       if (!(await shared.refer())) return undefined
       const stored = { etag, checksum, mtimeMs: this.#context.env.clock.now() }
+      const deadline = commitDeadline(this.#context)
       await shared.renew()
       mayBeStored = true
-      await this.#commitPart(bucket, key, uploadId, { ...shared.pieces[0], ...stored }).catch((error: unknown) => {
+      await this.#commitPart(bucket, key, uploadId, { ...shared.pieces[0], ...stored }, deadline).catch((error: unknown) => {
         mayBeStored = !isRefusal(error)
         throw error
       })
@@ -248,17 +252,20 @@ export class Multipart {
     }
   }
 
-  async #commitPart(bucket: Bucket, key: string, uploadId: string, part: pb.RgwPart.$Properties): Promise<void> {
+  async #commitPart(bucket: Bucket, key: string, uploadId: string, part: pb.RgwPart.$Properties, deadline: CommitDeadline): Promise<void> {
     const quotas = await this.#objects.gaugeOf(await this.#objects.latest(bucket))
-    await quotas.putPart(key, part.size ?? 0, { uploadId, number: part.number ?? 0 }, () => this.#setPart(bucket, key, uploadId, part))
+    await quotas.putPart(key, part.size ?? 0, { uploadId, number: part.number ?? 0 }, () =>
+      this.#setPart(bucket, key, uploadId, part, deadline),
+    )
   }
 
-  async #setPart(bucket: Bucket, key: string, uploadId: string, part: pb.RgwPart.$Properties): Promise<void> {
+  async #setPart(bucket: Bucket, key: string, uploadId: string, part: pb.RgwPart.$Properties, deadline: CommitDeadline): Promise<void> {
     const name = uploadName(bucket.id, key, uploadId)
     const at = partKey(part.number ?? 0)
     const value = encodeRecord(pb.RgwPart, part)
     let before: Uint8Array | undefined
     for (let attempt = 0; attempt < 20; attempt++) {
+      deadline()
       try {
         await this.#context.pools.nonEc.operate(name, (op) =>
           op
@@ -364,6 +371,7 @@ export class Multipart {
     { head, manifest, parts }: { head: pb.RgwHead.$Properties; manifest: Uint8Array; parts: readonly pb.RgwPart[] },
     condition: PutOptions['condition'],
   ): Promise<StoredHead> {
+    const deadline = commitDeadline(this.#context)
     const { bucket: now, pending } = await this.#objects.heads.prepare(bucket, key, head.tag as string, 'put')
     // If another completion or an abort has ended the upload, its parts may have been deleted. From here on, the pending entry protects
     // them (gc/early.ts).
@@ -377,6 +385,7 @@ export class Multipart {
     }
     const { head: written, refused } = await this.#objects.heads.replace(now, key, pending, head, [manifest], {
       blind: false,
+      deadline,
       uploadId,
       lock: lock ?? undefined,
       condition: (current, latestId) => {

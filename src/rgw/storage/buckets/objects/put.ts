@@ -10,6 +10,7 @@ import { S3Error } from '../../../common/errors.ts'
 import type { Upload } from '../../../common/upload.ts'
 import { newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector, Intent } from '../gc/collector.ts'
+import { commitDeadline } from '../gc/commit-deadline.ts'
 import type { BucketIndex } from '../index/index.ts'
 import { type Bucket, type Metadata, type Piece, withFields } from '../layout.ts'
 import type { Lock } from '../locks.ts'
@@ -159,11 +160,12 @@ class Put implements Uncommitted, Disposable {
     const { writer } = this
     const { heads, index, gc } = this.#parts
     const { condition, signal } = this.#options
+    const deadline = commitDeadline(this.#parts.context)
     if (this.#intent) await gc.renew(this.#intent)
     signal?.throwIfAborted()
     // A failure leaves no stripes to decide about, so the pending entry need not be durable before the other writes are sent.
     const mayFollow = index.canFollow && this.#isSmall && !this.#intent
-    if (mayFollow && latest.versioning !== '') return heads.putVersion(latest, this.#key, head, writer.head, { condition, lock })
+    if (mayFollow && latest.versioning !== '') return heads.putVersion(latest, this.#key, head, writer.head, { condition, lock, deadline })
     // Within a writer session, a head without stripes need not wait for its pending entry.
     const mayRunAhead = this.#isSmall && !this.#intent && !this.#placement && !condition && !isMetered
     const entry = index.prepare(latest, this.#key, this.#tag, mayRunAhead ? 'small' : 'put')
@@ -175,7 +177,8 @@ class Put implements Uncommitted, Disposable {
     // A small object probably replaces none with stripes, so the old head is read only if the write's guard fails.
     const blind = this.#isSmall && !condition && !isEarly
     this.#mayBeStored = true
-    const { head: stored, refused } = await heads.replace(bucket, this.#key, pending, head, writer.head, { condition, lock, blind })
+    const options = { condition, lock, blind, deadline }
+    const { head: stored, refused } = await heads.replace(bucket, this.#key, pending, head, writer.head, options)
     if (refused === undefined) return stored
     this.#mayBeStored = false
     throw refused

@@ -1,6 +1,8 @@
 // Stores a copy that shares the stripes of its source. Only its head is written, with the source's ETag, checksum and parts.
+
 import { pb } from '../../../../../proto/mod.ts'
 import { newTag } from '../context.ts'
+import { commitDeadline } from '../gc/commit-deadline.ts'
 import type { OpenedObject } from '../heads.ts'
 import { type Bucket, encodeRecord, type Piece } from '../layout.ts'
 import type { StoredHead } from '../versions/writes.ts'
@@ -48,11 +50,12 @@ export async function putSharedCopy(
     const stored = await commitUnderQuota(parts, bucket, key, options, {
       head: ({ owner, acl }) => ({ ...fields, tag, owner, acl, metadata }),
       async commit(latest, head, lock) {
+        const deadline = commitDeadline(context)
         await shared.renew()
         signal?.throwIfAborted()
         const { bucket: now, pending } = await heads.prepare(latest, key, tag, 'put')
         mayBeStored = true
-        const replaced = await heads.replace(now, key, pending, head, data, { condition, lock, blind: false })
+        const replaced = await heads.replace(now, key, pending, head, data, { condition, lock, blind: false, deadline })
         if (replaced.refused === undefined) return replaced.head
         mayBeStored = false
         throw replaced.refused

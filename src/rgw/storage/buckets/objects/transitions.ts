@@ -5,11 +5,13 @@
 //
 // Both sets of stripes are in the garbage collection log before the head changes, and they stay there. After a crash or a concurrent write
 // at any point, the collector removes the set that no head refers to.
+
 import type { pb } from '../../../../../proto/mod.ts'
 import type { ByteBudget } from '../../../common/byte-budget.ts'
 import { S3Error } from '../../../common/errors.ts'
 import { newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector } from '../gc/collector.ts'
+import { type CommitDeadline, commitDeadline } from '../gc/commit-deadline.ts'
 import { type OpenedObject, tagValue } from '../heads.ts'
 import { tagOf } from '../history.ts'
 import { type Bucket, entryOf, type Head } from '../layout.ts'
@@ -43,16 +45,23 @@ export class Transitions {
   async move(bucket: Bucket, opened: OpenedObject, to: Placement): Promise<StoredHead> {
     const { storageClass, pool } = to.storageClass === STANDARD ? { storageClass: '', pool: dataPoolOf(bucket) } : to
     if (opened.head.storageClass === storageClass) return this.#change(bucket, opened, {})
-    return this.#change(bucket, opened, { ...(await this.#copy(bucket, opened, pool)), storageClass, restoredUntilMs: 0 })
+    const { fields, deadline } = await this.#copy(bucket, opened, pool)
+    return this.#change(bucket, opened, { ...fields, storageClass, restoredUntilMs: 0 }, deadline)
   }
 
   /** Moves an object's data to a pool, or to the default pool. Clients see no change. @throws S3Error as `move` does. */
   async relocate(bucket: Bucket, opened: OpenedObject, pool: string | undefined, signal?: AbortSignal): Promise<void> {
-    await this.#updateHead(bucket, opened, await this.#copy(bucket, opened, pool, signal))
+    const { fields, deadline } = await this.#copy(bucket, opened, pool, signal)
+    await this.#updateHead(bucket, opened, fields, deadline)
   }
 
   /** Copies the stored bytes to new stripes. @returns the fields of a head that refers to them. */
-  async #copy(bucket: Bucket, opened: OpenedObject, pool: string | undefined, signal?: AbortSignal): Promise<pb.RgwHead.$Properties> {
+  async #copy(
+    bucket: Bucket,
+    opened: OpenedObject,
+    pool: string | undefined,
+    signal?: AbortSignal,
+  ): Promise<{ fields: pb.RgwHead.$Properties; deadline: CommitDeadline }> {
     const { objects, gc, budget, slow } = this.#parts
     const { key, head, pieces } = opened
     const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
@@ -78,9 +87,10 @@ export class Transitions {
     } finally {
       await writer.settle()
     }
+    const deadline = commitDeadline(this.#context)
     await gc.defer({ ...owner, uploadId: head.uploadId }, pieces)
     await renew()
-    return { tail, headSize: 0 }
+    return { fields: { tail, headSize: 0 }, deadline }
   }
 
   /**
@@ -91,17 +101,23 @@ export class Transitions {
     return this.#change(bucket, opened, { restoredUntilMs })
   }
 
-  #updateHead(bucket: Bucket, { key, head, versionId }: OpenedObject, fields: pb.RgwHead.$Properties): Promise<StoredHead> {
+  #updateHead(
+    bucket: Bucket,
+    { key, head, versionId }: OpenedObject,
+    fields: pb.RgwHead.$Properties,
+    deadline?: CommitDeadline,
+  ): Promise<StoredHead> {
     const change = (current: Head): pb.RgwHead.$Properties => {
       if (tagValue(current) !== tagValue(head)) throw new S3Error('OperationAborted')
+      deadline?.()
       return { ...current, ...fields }
     }
     return this.#parts.objects.updateHead(bucket, key, change, versionId)
   }
 
-  async #change(bucket: Bucket, opened: OpenedObject, fields: pb.RgwHead.$Properties): Promise<StoredHead> {
+  async #change(bucket: Bucket, opened: OpenedObject, fields: pb.RgwHead.$Properties, deadline?: CommitDeadline): Promise<StoredHead> {
     const { key, head, versionId } = opened
-    const changed = await this.#updateHead(bucket, opened, fields)
+    const changed = await this.#updateHead(bucket, opened, fields, deadline)
     // Version listings read the storage class from the history.
     if (versionId !== undefined)
       await this.#parts.versions.amend(bucket, key, versionId, (version) =>

@@ -26,8 +26,9 @@ import type { WriteLink } from '../../../../librados/contract/write-link.ts'
 import { S3Error } from '../../../common/errors.ts'
 import type { MemoryAccount } from '../../../common/memory-account.ts'
 import { threadsOf } from '../../../common/threads/mod.ts'
-import { logFailedRepair, type StoreContext } from '../context.ts'
+import { logFailedRepair, newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector } from '../gc/collector.ts'
+import type { CommitDeadline } from '../gc/commit-deadline.ts'
 import { chargedTo, openHead, removablePieces } from '../heads.ts'
 import {
   changeHistory,
@@ -39,6 +40,7 @@ import {
   historyEntry,
   tagOf,
   type Version,
+  type WriteTerms,
 } from '../history.ts'
 import type { BucketIndex, Outcome, PendingEntry } from '../index/index.ts'
 import type { Bucket, Head } from '../layout.ts'
@@ -56,6 +58,8 @@ interface HistoryLookup extends HistoryQuery {
   readonly bypass?: boolean
   /** The head of the version that is added. */
   readonly head?: Head
+  /** The deadline of that head and its data. */
+  readonly deadline?: CommitDeadline
   /** Whether the change adds a version, and nothing else, whatever the history holds. It can then start from an outdated history. */
   readonly onlyAdds?: boolean
 }
@@ -75,6 +79,9 @@ export interface Started {
   /** Resolves with undefined if the write was cancelled or has met a conflict. */
   readonly made?: Promise<Made | undefined>
 }
+
+/** The pending entries of a change, newest first. The oldest has the tag of the new head, by which that head is found after a crash. */
+type Entries = [PendingEntry, ...PendingEntry[]]
 
 /** Connects the changes of versions to replication. */
 export interface ReplicationHooks {
@@ -141,7 +148,7 @@ export class HistoryCommits {
         const next = (): WriteLink => (leader = { leader })
         const head = writeHead && unless(writeHead(next()), 'ECANCELED')
         const logged = defer && unless(defer(next()), 'ECANCELED')
-        const applied = this.#apply(bucket, key, now, change, next())
+        const applied = this.#apply(bucket, key, now, change, { link: next() })
         await allEnded([head, logged, applied])
         // A cancelled write has an unknown outcome if its leader has, so the leader's error comes first.
         const made = logged ? logged.then(() => applied) : applied
@@ -162,30 +169,44 @@ export class HistoryCommits {
    * error from `decide`.
    */
   async finish(bucket: Bucket, key: string, started: Started, query: HistoryLookup, decide: Decide): Promise<Made | undefined> {
-    const { pending } = started
+    const entries: Entries = [started.pending]
     try {
-      const made = (await started.made) ?? (await this.#serialized(bucket, key, () => this.#tryChange(bucket, key, query, decide)))
+      const made = (await started.made) ?? (await this.#serialized(bucket, key, () => this.#tryChange(bucket, key, entries, query, decide)))
       // The pending entry stays until the key is queued, so that a crash in between is found.
       if (made?.changed?.replication) await this.#replication.enqueue(bucket, key, made.changed)
       if (made?.hasNotes) await this.#replication.enqueue(bucket, key)
-      await this.#index.commit(bucket, pending, made?.outcome ?? { kind: 'unchanged' })
+      for (const older of entries.splice(1)) this.#index.complete(bucket, older, { kind: 'unchanged' })
+      await this.#index.commit(bucket, entries[0], made?.outcome ?? { kind: 'unchanged' })
       return made
     } catch (error) {
-      if (error instanceof ChangeRefusal) this.#index.complete(bucket, pending, { kind: 'unchanged' })
-      else this.#index.reconcile(bucket, key, pending.tag).catch(logFailedRepair(this.#context))
+      for (const pending of entries) {
+        if (error instanceof ChangeRefusal) this.#index.complete(bucket, pending, { kind: 'unchanged' })
+        else this.#index.reconcile(bucket, key, pending.tag).catch(logFailedRepair(this.#context))
+      }
       throw error
     }
   }
 
-  async #tryChange(bucket: Bucket, key: string, query: HistoryLookup, decide: Decide): Promise<Made | undefined> {
+  async #tryChange(bucket: Bucket, key: string, entries: Entries, query: HistoryLookup, decide: Decide): Promise<Made | undefined> {
     const deferred = new Set<string>()
+    // Another gateway may remove an aging entry, and listings would then miss the change.
+    const mayWrite = (): boolean => !this.#index.isAging(entries[0])
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      try {
+        query.deadline?.()
+        if (!mayWrite()) {
+          entries.unshift(await this.#index.prepare(bucket, key, newTag(this.#context), 'delete', false))
+          deferred.clear()
+        }
+      } catch (refused) {
+        throw new ChangeRefusal(refused)
+      }
       const now = await (attempt === 0 ? this.#firstLook(bucket, key, query) : this.#histories.read(bucket, key, query))
       const change = await this.#decide(bucket, key, now, query, decide)
       if (!change) return undefined
       if (change.remove && !deferred.has(change.remove.id)) await (await this.#deferral(bucket, key, change.remove, query))()
       if (change.remove) deferred.add(change.remove.id)
-      const made = await this.#apply(bucket, key, now, change)
+      const made = await this.#apply(bucket, key, now, change, { mayWrite })
       if (made) return made
       if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
     }
@@ -215,9 +236,9 @@ export class HistoryCommits {
     return change
   }
 
-  /** @returns undefined if the history has changed since it was read, or if the link's leader has failed. */
-  async #apply(bucket: Bucket, key: string, now: History, change: HistoryChange, link?: WriteLink): Promise<Made | undefined> {
-    const made = await changeHistory(this.#context, bucket.id, key, now, change, link)
+  /** @returns undefined if the history has changed since it was read, or if the terms have not been met. */
+  async #apply(bucket: Bucket, key: string, now: History, change: HistoryChange, terms: WriteTerms): Promise<Made | undefined> {
+    const made = await changeHistory(this.#context, bucket.id, key, now, change, terms)
     // After a removal, it is not known which versions are the newest.
     this.#histories.remember(bucket, key, change.remove ? undefined : made)
     if (!made) return undefined

@@ -8,6 +8,7 @@ import type { MemoryAccount } from '../../../common/memory-account.ts'
 import type { TouchedObject } from '../../../common/request-record.ts'
 import { newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector } from '../gc/collector.ts'
+import type { CommitDeadline } from '../gc/commit-deadline.ts'
 import { chargedTo, type OpenedObject, openHead, tagValue } from '../heads.ts'
 import {
   clientVersionId,
@@ -36,6 +37,14 @@ const latestIdOf = ({ newest: [latest] }: History): string => (latest ? clientVe
 
 /** Adds an imported version to a history (objects/imports.ts). `decide` throws to refuse it. */
 export type Insertion = HistoryQuery & { readonly decide: (now: History) => HistoryChange }
+
+export interface VersionOptions {
+  readonly deadline: CommitDeadline
+  readonly condition?: Condition
+  readonly uploadId?: string | undefined
+  readonly lock?: Lock | undefined
+  readonly imported?: Insertion
+}
 
 /** A head that has been written, with its version ID if the bucket is versioned. */
 export type StoredHead = Head &
@@ -102,13 +111,13 @@ export class Versions {
     pending: PendingEntry | undefined,
     head: Head,
     data: HeadData,
-    options: { condition?: Condition; uploadId?: string | undefined; lock?: Lock | undefined; imported?: Insertion },
+    options: VersionOptions,
   ): Promise<{ refused?: unknown; versionId?: string; hasReplaced?: boolean }> {
-    const { condition, uploadId = '', lock, imported } = options
+    const { condition, uploadId = '', lock, imported, deadline } = options
     const oid = versionHeadName(bucket.id, key, head.tag)
     const isNull = bucket.versioning !== 'Enabled'
     const onlyAdds = !isNull && !condition && !imported && uploadId === ''
-    const query = { head, onlyAdds, uploadId, id: imported?.id, olderThan: imported?.olderThan }
+    const query = { head, deadline, onlyAdds, uploadId, id: imported?.id, olderThan: imported?.olderThan }
     const write = (link?: WriteLink): Promise<unknown> =>
       this.#context.pools.data.operate(
         oid,
