@@ -225,8 +225,10 @@ test('another program suddenly fills a large file system', async ({ skip }) => {
 
   await disk.resize(100)
   disk.fill()
-  await expect.poll(() => fits(io.append('new', Buffer.alloc(4 * MIB)))).toBe(false)
-  await expect.poll(checks).toEqual(expect.arrayContaining(['MON_DISK_LOW', 'OSD_FULL']))
+  // The store's file still has room for small writes. The OSD counts as full only once it has refused a write after measuring the full disk.
+  await expect
+    .poll(async () => ({ fits: await fits(io.append('new', Buffer.alloc(4 * MIB))), checks: await checks() }))
+    .toEqual({ fits: false, checks: expect.arrayContaining(['MON_DISK_LOW', 'OSD_FULL']) })
   await io.remove('old')
   disk.removeFiller()
   await expect.poll(checks).toEqual([])
