@@ -214,6 +214,13 @@ export async function step(cluster: SimCluster, what: string, until: () => boole
   if (cluster.violations.length > 0) throw new Error(`stopped during ${what}`)
 }
 
+/** Like `step`, until the work has ended. A rejection is a violation. */
+export function finish(cluster: SimCluster, what: string, work: Promise<unknown>, maxMs: number): Promise<void> {
+  let isDone = false
+  work.then(() => (isDone = true), reportFailure(cluster, what))
+  return step(cluster, what, () => isDone, maxMs)
+}
+
 const everyFault: Readonly<Record<string, Fault>> = { ...drawnTogether, ...drawnSingly, ...chains, standstill }
 
 /** Concurrent loops ("lanes") that inject faults until they are ended. */

@@ -5,7 +5,7 @@ import { allClean, type ClusterStatus, describe } from '../../../../cluster/star
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { ensurePools } from '../../../../src/rgw/common/rados.ts'
 import { seedsFor } from '../../../support/seeds.ts'
-import { FaultLanes, reportFailure, runScenario, step } from '../../scenario.ts'
+import { FaultLanes, finish, runScenario } from '../../scenario.ts'
 import { GrowingCluster, Operator } from './operator.ts'
 
 const DISK_BYTES = 64 << 20
@@ -30,11 +30,6 @@ test.for(seedsFor({ long: 2, release: 10, campaign: 100 }))('the cluster becomes
       if (isRunning) world.resume(daemon)
       await world.sleep(random.float() * 200)
     }
-  }
-  async function finish(what: string, work: Promise<unknown>, maxMs: number): Promise<void> {
-    let isDone = false
-    work.then(() => (isDone = true), reportFailure(cluster, what))
-    await step(cluster, what, () => isDone, maxMs)
   }
   let reported = ''
 
@@ -64,12 +59,12 @@ test.for(seedsFor({ long: 2, release: 10, campaign: 100 }))('the cluster becomes
         await rados.waitForLatestOsdMap()
       }
     }
-    await finish('the first machine', setUp(), JOIN_MS_MAX)
+    await finish(cluster, 'the first machine', setUp(), JOIN_MS_MAX)
     for (let n = 0; n < 3; n++) lanes.start(starve)
-    await finish('the joins', Promise.all(['two', 'three'].map(join)), JOIN_MS_MAX)
+    await finish(cluster, 'the joins', Promise.all(['two', 'three'].map(join)), JOIN_MS_MAX)
     await world.run(random.float() * 10_000)
     await lanes.end()
-    await finish('clean PGs', untilClean(), CLEAN_MS_MAX)
+    await finish(cluster, 'clean PGs', untilClean(), CLEAN_MS_MAX)
   }
   const { report } = await runScenario(seed, cluster, scenario, () => `${reported}\n${cluster.describe()}`)
   expect(report).toBe('')

@@ -5,7 +5,7 @@
 import { type LogSink, SimRandom } from '../../../../src/env/sim/mod.ts'
 import { checkOsds, scrubAll } from '../../checks/end-checks.ts'
 import type { Counts } from '../../job.ts'
-import { FaultLanes, runScenario, step, type Verdict } from '../../scenario.ts'
+import { FaultLanes, finish, runScenario, step, type Verdict } from '../../scenario.ts'
 import { S3Load } from './load.ts'
 import { GrowingCluster, Operator } from './operator.ts'
 
@@ -65,14 +65,7 @@ export async function runGrowSeed(
     lanes.start(() => world.sleep(random.float() * 3000).then(() => cluster.start(daemon)))
   }
   const scenario = async (): Promise<void> => {
-    const wait = async (what: string, work: Promise<unknown>): Promise<void> => {
-      let isDone = false
-      work.then(
-        () => (isDone = true),
-        (error) => cluster.violation(`${what} failed: ${error.stack}`),
-      )
-      await step(cluster, what, () => isDone, STEP_MS)
-    }
+    const wait = (what: string, work: Promise<unknown>): Promise<void> => finish(cluster, what, work, STEP_MS)
     const fill = async (share: number): Promise<void> => {
       load.wantedBytes = share * MACHINE_BYTES
       if (random.chance(0.5)) await step(cluster, 'the load', () => load.isFilled && cluster.unconverged === undefined, STEP_MS)
