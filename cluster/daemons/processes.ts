@@ -38,6 +38,8 @@ export function entryPoint(): string {
 
 /** For monitors and the dashboard, which allocate little. Even an idle process ends up touching all of its young generation. */
 const QUIET_SEMI_SPACE_MIB = 2
+/** The time that a daemon gets to exit after each of SIGTERM and SIGKILL. */
+const STOP_PATIENCE_MS = 10_000
 
 function openLog(dir: string, daemon: string): number {
   try {
@@ -79,7 +81,7 @@ export async function becomeDaemon(dir: string, daemon: string, logFrom?: number
 
 /**
  * Starts a daemon and resolves when it reports that it is ready. @throws SepiolaError with the daemon's own message if it exits first, or
- * ECANCELED.
+ * ECANCELED. After the signal has aborted, it also waits for the daemon's exit.
  */
 export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSignal): Promise<void> {
   if (signal?.aborted) throw new SepiolaError('ECANCELED', `the start of ${daemon} was cancelled`)
@@ -110,7 +112,11 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
     const logged = lastError(path, logFrom)
     return logged ? exitWithError(dir, daemon, logged) : exitWithoutError(`exited with code ${code} during startup: see ${path}`)
   }
-  signal?.addEventListener('abort', giveUp)
+  let stopping: Promise<void> | undefined
+  const cancel = (): void => {
+    stopping = giveUp(STOP_PATIENCE_MS)
+  }
+  signal?.addEventListener('abort', cancel)
   await new Promise<void>((resolve, reject) => {
     let said: StartFailure | undefined
     child.on('message', (message: DaemonMessage) => {
@@ -123,7 +129,10 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
       const error = causedBy(new SepiolaError('EIO', said ? text : `${daemon}: ${text}`), ...causes)
       reject(said?.code ? causedBy(error, { kind: 'exit-code', code: said.code }) : error)
     })
-  }).finally(() => signal?.removeEventListener('abort', giveUp))
+  }).finally(() => {
+    signal?.removeEventListener('abort', cancel)
+    return stopping
+  })
   child.removeAllListeners('message')
   if (child.connected) child.disconnect()
   child.unref()
@@ -188,7 +197,7 @@ export async function waitForExit(daemon: ProcessName & Wrapped, timeoutMs: numb
 }
 
 /** Sends SIGTERM, and SIGKILL if the daemon is still running after `patienceMs`. */
-export async function stopDaemon(dir: string, daemon: string, patienceMs = 10_000): Promise<void> {
+export async function stopDaemon(dir: string, daemon: string, patienceMs = STOP_PATIENCE_MS): Promise<void> {
   const found = daemonState(dir, daemon)
   try {
     if (found.state === 'paused') signalDaemon(dir, daemon, 'SIGCONT')

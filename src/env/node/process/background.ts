@@ -4,8 +4,10 @@ import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { constants } from 'node:os'
 import { logUnless } from '../../../base/expected-errors.ts'
 import { processLog } from '../../../base/log.ts'
+import { withDeadline } from '../../scheduling/deadline.ts'
 import { runtimeWords } from '../runtime.ts'
 import { thisSystem } from '../system.ts'
+import { referencedTimers } from '../timers.ts'
 import { lookAt, type ProcessName } from './identity.ts'
 import { ifInProc, isNotInProc, processStat } from './procfs.ts'
 
@@ -26,21 +28,35 @@ export interface BackgroundOptions {
 const SHELL = '/bin/sh'
 const NOTE_SIGNAL = 'umask 077; note=$1; shift; "$@"; status=$?; [ $status -le 128 ] || echo $status > "$note"; exit $status'
 
-/** The child can send IPC messages until it is disconnected. `giveUp` stops it, gracefully if possible. */
-export function startInBackground({ args, nodeOptions, env, log, name, note }: BackgroundOptions): { child: ChildProcess; giveUp(): void } {
+interface Background {
+  /** It can send IPC messages until it is disconnected. */
+  readonly child: ChildProcess
+  /** Stops a script that is still connected: sends SIGTERM and then SIGKILL, and waits up to `patienceMs` for its exit after each. */
+  giveUp(patienceMs: number): Promise<void>
+}
+
+export function startInBackground({ args, nodeOptions, env, log, name, note }: BackgroundOptions): Background {
   const inherited = process.execArgv.filter((option) => option === '--enable-source-maps')
   const command = [process.execPath, ...runtimeWords([...inherited, ...nodeOptions]), ...args]
   const hasShell = thisSystem !== 'windows' && existsSync(SHELL)
   const [program, ...words] = hasShell ? [SHELL, '-c', NOTE_SIGNAL, name, note, ...command] : command
   const child = spawn(program as string, words, { detached: true, windowsHide: true, stdio: ['ignore', log, log, 'ipc'], env })
-  const giveUp = (): void => {
+  // The shell dies of SIGTERM at once, so only the end of the IPC channel shows that the script has exited too.
+  const closed = new Promise<true>((resolve) => child.once('close', () => resolve(true)))
+  const send = (signal: NodeJS.Signals): void => {
     try {
       // The shell leads its own process group, which includes the script.
-      if (hasShell && child.pid !== undefined) process.kill(-child.pid, 'SIGTERM')
-      else child.kill()
+      if (hasShell && child.pid !== undefined) process.kill(-child.pid, signal)
+      else child.kill(signal)
     } catch (error) {
       // It has already exited.
       logUnless(error, processLog, `cannot stop ${name}`, 'ESRCH')
+    }
+  }
+  const giveUp = async (patienceMs: number): Promise<void> => {
+    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+      send(signal)
+      if (await withDeadline(referencedTimers, { ms: patienceMs }, closed)) return
     }
   }
   return { child, giveUp }
