@@ -123,6 +123,7 @@ export class MonitorDaemon {
     })
     this.#paxos = new PaxosDriver({
       env,
+      log,
       store,
       config: {
         rank: this.#members.rank,

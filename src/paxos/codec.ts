@@ -71,7 +71,7 @@ export function decodePaxos(w: pb.MonPaxos): PaxosMessage | undefined {
       return { op, epoch, quorum, have, active: w.active, leads: w.leads }
     case 'ping':
     case 'pong':
-      return { op, stamp: w.stamp, isLarge: w.value.length > 0, trusts: w.trusts, stalled: w.stalled }
+      return { op, stamp: w.stamp, isLarge: w.value.length > 0, trusts: w.trusts, stalled: w.stalled, syncMs: w.syncMs }
     case 'propose':
       return { op, epoch, have, handicap: w.handicap }
     case 'ack':

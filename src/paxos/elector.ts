@@ -18,11 +18,13 @@ export interface ElectorHost {
   readonly now: number
   /** How badly this monitor is connected now. Zero if it has no bad link. */
   handicap(): number
-  /** Returns false for a monitor that is left out of elections because of its link. */
+  /** Returns false for a monitor that is left out of elections because of its link or its disk. */
   hears(rank: number): boolean
   send(to: number, message: PaxosMessage): void
   persist(write: PersistWrite, sync: boolean, whenDurable: readonly Send[]): void
   setDeadline(name: 'election', at: number | undefined): void
+  /** Extends the timeout of a step that waits for syncs, if the disks are slow. */
+  withSyncs(timeoutMs: number): number
   have(): Versions
   isDead(rank: number): boolean
   /** Called for a proposal or vote of a past election. `isLate` is true if that election began the current term. */
@@ -102,6 +104,10 @@ export class Elector {
     this.#winIfDecided()
   }
 
+  get #timeoutMs(): number {
+    return this.#host.withSyncs(this.#config.electionTimeoutMs)
+  }
+
   #proposal(): PaxosMessage {
     return { op: 'propose', epoch: this.epoch, have: this.#host.have(), handicap: this.#handicap }
   }
@@ -114,7 +120,7 @@ export class Elector {
     this.#votes = new Map([[this.#config.rank, { stamp: 0 }]])
     this.#handicap = this.#host.handicap()
     this.#host.onElecting()
-    this.#host.setDeadline('election', this.#host.now + this.#config.electionTimeoutMs)
+    this.#host.setDeadline('election', this.#host.now + this.#timeoutMs)
     const proposals: Send[] = []
     for (let rank = 0; rank < this.#config.count; rank++) {
       if (rank !== this.#config.rank && this.#host.hears(rank)) proposals.push({ kind: 'send', to: rank, message: this.#proposal() })
@@ -138,7 +144,7 @@ export class Elector {
     this.#votedFor = candidate
     this.#host.onElecting()
     // Twice the candidate's timeout, because the candidate may wait that long before it declares victory.
-    this.#host.setDeadline('election', this.#host.now + 2 * this.#config.electionTimeoutMs)
+    this.#host.setDeadline('election', this.#host.now + 2 * this.#timeoutMs)
     const ack: PaxosMessage = { op: 'ack', epoch, have: this.#host.have(), stamp: this.#host.now }
     this.#host.persist({ electionEpoch: epoch }, true, [{ kind: 'send', to: candidate.rank, message: ack }])
   }

@@ -30,6 +30,8 @@ export interface LinkWatchHost {
   send(to: number, message: PaxosMessage): void
   setDeadline(name: 'ping', at: number | undefined): void
   isDead(rank: number): boolean
+  /** The duration of this monitor's slowest recent sync, which pings and pongs carry. */
+  syncMs(): number
 }
 
 class Link {
@@ -228,8 +230,8 @@ export class LinkWatch {
     return this.#host.now - at < RECENT_LEASES * this.#config.leaseMs
   }
 
-  #opinion(link: Link): { trusts: boolean; stalled: boolean } {
-    return { trusts: link.isTrusted, stalled: this.#isRecent(this.#stalledAt) }
+  #opinion(link: Link): Pick<LinkMessage, 'trusts' | 'stalled' | 'syncMs'> {
+    return { trusts: link.isTrusted, stalled: this.#isRecent(this.#stalledAt), syncMs: this.#host.syncMs() }
   }
 
   #ping(rank: number, link: Link): void {

@@ -9,6 +9,7 @@ import type { PaxosDeadline } from './paxos-host.ts'
 import { majorityOf } from './quorum.ts'
 import { RecoverySource } from './recovery-source.ts'
 import { chunkOf, makeCopy, type StoreCopy } from './store-copy.ts'
+import { SyncTimes } from './sync-times.ts'
 import {
   type Effect,
   NO_RANK,
@@ -26,7 +27,7 @@ import {
 
 type Deadline = PaxosDeadline | 'election' | 'ping' | 'probe' | 'sync'
 
-/** A monitor that has had no quorum for this many lease periods also uses its bad links, because a poor quorum is better than none. */
+/** A monitor that has had no quorum for this many lease periods also uses bad links and slow disks: a poor quorum is better than none. */
 const SELECTIVE_LEASES = 3
 
 interface IncomingCopy {
@@ -48,6 +49,7 @@ export class PaxosNode {
   readonly #elector: Elector
   readonly #paxos: Paxos
   readonly #links: LinkWatch
+  readonly #syncs: SyncTimes
   readonly #deadlines = new Map<Deadline, number>()
   readonly #dead = new Set<number>()
   /** The monitors that have answered the current round of probes, and have no leader. */
@@ -82,6 +84,7 @@ export class PaxosNode {
     }
     this.#config = config
     this.#memory = new LeaseMemory(config.leaseMs, state.electionEpoch, now)
+    this.#syncs = new SyncTimes(config)
     this.#storage = storage
     this.#now = now
     this.#outSince = now
@@ -92,6 +95,7 @@ export class PaxosNode {
       persist: (write: PersistWrite, sync: boolean, whenDurable: readonly Send[], token?: number): void =>
         void this.#effects.push({ kind: 'persist', write, sync, whenDurable, token }),
       setDeadline: (name: Deadline, at: number | undefined): void => this.#setDeadline(name, at),
+      withSyncs: (timeoutMs: number): number => this.#syncs.extend(timeoutMs, this.#now),
       isDead: (rank: number): boolean => this.#dead.has(rank),
       forgetDead: (): void => this.#dead.clear(),
     }
@@ -100,6 +104,7 @@ export class PaxosNode {
       get now() {
         return node.#now
       },
+      syncMs: () => this.#syncs.ownMs(this.#now),
       exchangesLeases: (rank) => (this.#role === 'leader' ? this.#quorum.includes(rank) : rank === this.#leader),
     })
     this.#elector = new Elector(
@@ -244,6 +249,9 @@ export class PaxosNode {
       case 'persisted':
         this.#paxos.persisted(event.token)
         return
+      case 'synced':
+        this.#syncs.synced(event.tookMs, this.#now)
+        return
       case 'propose':
         this.#paxos.propose(event.value)
         return
@@ -298,8 +306,9 @@ export class PaxosNode {
 
   /** Returns true if that monitor's probes and election messages count. */
   #hears(rank: number): boolean {
-    if (this.#links.isUsable(rank)) return true
-    if (this.#quorum.length > 0 || !this.#links.answers(rank)) return false
+    const isUsable = this.#links.isUsable(rank)
+    if (isUsable && !this.#syncs.isTooSlow(rank, this.#now)) return true
+    if (this.#quorum.length > 0 || !(isUsable || this.#links.answers(rank))) return false
     return !this.#links.reachesMajority || this.#now - this.#outSince > SELECTIVE_LEASES * this.config.leaseMs
   }
 
@@ -320,6 +329,7 @@ export class PaxosNode {
     for (const peer of dead) this.#dead.add(peer)
     this.#copies.clear()
     this.#links.reset()
+    this.#syncs.renumber()
     this.#memory.clear(this.#now)
     this.#elector.renumber()
     this.#bootstrap('the monitor membership changed')
@@ -347,6 +357,9 @@ export class PaxosNode {
   #probe(): void {
     this.#setDeadline('probe', this.#now + this.config.electionTimeoutMs)
     this.#leaderless.clear()
+    // A monitor that is left out for its slow disk has nothing to write, so it must sync to notice the disk's recovery.
+    if (this.#syncs.ownMs(this.#now) > this.config.leaseMs)
+      this.#effects.push({ kind: 'persist', write: { electionEpoch: this.epoch }, sync: true, whenDurable: [], token: undefined })
     for (let to = 0; to < this.config.count; to++) {
       if (to !== this.config.rank) this.#send(to, { op: 'probe', epoch: this.epoch })
     }
@@ -490,6 +503,7 @@ export class PaxosNode {
     switch (m.op) {
       case 'ping':
       case 'pong':
+        this.#syncs.reported(from, m.syncMs, this.#now)
         this.#links.handle(from, m)
         return
       case 'probe':

@@ -10,6 +10,8 @@ export interface PaxosHost {
   send(to: number, message: PaxosMessage): void
   persist(write: PersistWrite, sync: boolean, whenDurable: readonly Send[], token?: number): void
   setDeadline(name: PaxosDeadline, at: number | undefined): void
+  /** Extends the timeout of a step that waits for syncs, if the disks are slow. */
+  withSyncs(timeoutMs: number): number
   isDead(rank: number): boolean
   /**
    * Clears the set of dead peers. This monitor may have missed a term in which one of them returned and got a lease, so their ports must

@@ -159,7 +159,7 @@ export class Paxos {
         message: { op: 'collect', epoch: this.#host.epoch, pn, have: this.have, ...leading.lease.grantFor(to) },
       }),
     )
-    this.#host.setDeadline('collect', this.#host.now + this.#config.leaseMs)
+    this.#host.setDeadline('collect', this.#host.now + this.#silenceMsMax)
     this.#host.persist({ acceptedPn: pn, lastPn: pn }, true, whenDurable)
     this.#recoveredIfAllHeard()
   }
@@ -268,7 +268,7 @@ export class Paxos {
     this.pending = { pn: this.acceptedPn, version, value }
     leading.lease.beginRound(this.#host.now)
     this.#host.setDeadline('renew', undefined)
-    this.#host.setDeadline('accept', this.#host.now + this.#config.leaseMs)
+    this.#host.setDeadline('accept', this.#host.now + this.#silenceMsMax)
     // The peers' fsyncs run concurrently with the leader's. That is safe because only acceptance is a promise, not the proposal.
     for (const to of this.#peers()) {
       this.#host.send(to, { op: 'begin', epoch: this.#host.epoch, pn: this.acceptedPn, version, value, ...leading.lease.grantFor(to) })
@@ -368,7 +368,7 @@ export class Paxos {
   }
 
   #expectLeader(): void {
-    this.#host.setDeadline('lease', this.#host.now + this.#config.leaseMs)
+    this.#host.setDeadline('lease', this.#host.now + this.#silenceMsMax)
   }
 
   #isLeader(from: number): boolean {
@@ -466,6 +466,11 @@ export class Paxos {
 
   // ---- both
 
+  /** A longer silence of the leader or a peon ends the term. */
+  get #silenceMsMax(): number {
+    return this.#host.withSyncs(this.#config.leaseMs)
+  }
+
   #noteReadable(): void {
     const readable = this.isReadable(this.#host.now)
     if (readable && !this.#wasReadable) this.#host.onReadable()
@@ -511,7 +516,7 @@ export class Paxos {
         return
       case 'renew': {
         const { lease } = this.#leading as LeaderState
-        const silent = this.#peers().filter((rank) => this.#host.now - lease.lastHeardAt(rank) > this.#config.leaseMs)
+        const silent = this.#peers().filter((rank) => this.#host.now - lease.lastHeardAt(rank) > this.#silenceMsMax)
         if (silent.length > 0) {
           this.#host.bootstrap(`rank ${silent.join(', ')} did not answer the lease`, silent)
           return

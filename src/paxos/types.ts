@@ -110,6 +110,8 @@ export type PaxosMessage =
       readonly trusts: boolean
       /** True if the sender's process has just been busy or paused. */
       readonly stalled: boolean
+      /** The duration of the sender's slowest recent sync (see sync-times.ts). */
+      readonly syncMs: number
     }
   /** The candidate with the lowest `handicap` wins, and then the candidate with the lowest rank. */
   | { readonly op: 'propose'; readonly epoch: number; readonly have: Versions; readonly handicap: number }
@@ -166,6 +168,8 @@ export type PaxosEvent =
   | { readonly type: 'tick' }
   /** A 'persist' effect with this token is durable. */
   | { readonly type: 'persisted'; readonly token: number }
+  /** A 'persist' effect with `sync` has taken this long. It is reported before the effect's messages are sent. */
+  | { readonly type: 'synced'; readonly tookMs: number }
   /** Proposes the next value. Only on a writeable leader. */
   | { readonly type: 'propose'; readonly value: Uint8Array }
   /** A peer has connected or reconnected. */

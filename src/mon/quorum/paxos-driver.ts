@@ -1,5 +1,6 @@
 // The driver for the Paxos core. Applies its effects: messages, writes and a single timer. A message that carries a promise is sent only
 // after the promise is durable.
+import type { Logger } from '../../base/mod.ts'
 import { type Env, sleep, type TimerHandle } from '../../env/mod.ts'
 import { type Effect, type PaxosConfig, type PaxosEvent, type PaxosMessage, PaxosNode } from '../../paxos/mod.ts'
 import type { MonStore } from '../store/store.ts'
@@ -14,10 +15,12 @@ export interface Changes {
 }
 
 const RARE_LATE_MS = 100
+const SLOW_SYNC_LOG_INTERVAL_MS = 60_000
 
 export class PaxosDriver {
   readonly node: PaxosNode
   readonly #env: Env
+  readonly #log: Logger
   readonly #store: MonStore
   readonly #send: (to: number, message: PaxosMessage) => void
   readonly #onChanges: (changes: Changes) => void
@@ -27,9 +30,11 @@ export class PaxosDriver {
   #stopped = false
   /** The number of membership changes so far. */
   #numbering = 0
+  #slowSyncLoggedAt = Number.NEGATIVE_INFINITY
 
   constructor(options: {
     env: Env
+    log: Logger
     store: MonStore
     config: PaxosConfig
     send: (to: number, message: PaxosMessage) => void
@@ -37,6 +42,7 @@ export class PaxosDriver {
     onFatal: (error: Error) => void
   }) {
     this.#env = options.env
+    this.#log = options.log
     this.#store = options.store
     this.#send = options.send
     this.#onChanges = options.onChanges
@@ -86,11 +92,24 @@ export class PaxosDriver {
 
   async #persist(effect: Extract<Effect, { kind: 'persist' }>): Promise<void> {
     const numbering = this.#numbering
+    const startedAt = this.#env.clock.monotonic()
     await this.#store.persist(effect.write, effect.sync)
+    if (effect.sync) this.#onSynced(startedAt)
     if (this.#env.rare('paxos.durable heard late')) await sleep(this.#env.timers, RARE_LATE_MS)
     if (this.#stopped || numbering !== this.#numbering) return
     for (const { to, message } of effect.whenDurable) this.#send(to, message)
     if (effect.token !== undefined) this.step({ type: 'persisted', token: effect.token })
+  }
+
+  #onSynced(startedAt: number): void {
+    const now = this.#env.clock.monotonic()
+    const tookMs = now - startedAt
+    const { count, leaseMs } = this.node.config
+    if (count > 1 && tookMs > leaseMs && now - this.#slowSyncLoggedAt > SLOW_SYNC_LOG_INTERVAL_MS) {
+      this.#slowSyncLoggedAt = now
+      this.#log.warn({}, `a write to the store took ${Math.round(tookMs)} ms; a slow disk can keep this monitor out of the quorum`)
+    }
+    this.step({ type: 'synced', tookMs })
   }
 
   #armTimer(): void {

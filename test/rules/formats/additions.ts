@@ -6,7 +6,7 @@ export const gated: Readonly<Record<string, string>> = {
   'src/librados/objecter/links.ts': 'OsdOp.leader OsdOpLeader',
   'src/librados/native/path-reports.ts':
     'ClientPath messageTypes.ClientPath monitorServices.clientpaths ClientWait messageTypes.ClientWait',
-  'src/mon/monitor.ts': 'MonPaxos.trusts MonPaxos.stalled MonPaxos.handicap MonForward.relay_to MonPaths MonPathFinding',
+  'src/mon/monitor.ts': 'MonPaxos.trusts MonPaxos.stalled MonPaxos.sync_ms MonPaxos.handicap MonForward.relay_to MonPaths MonPathFinding',
   'src/rgw/workers/activity/history.ts': 'RgwActivity RgwActivityEntry RgwActivityObject RgwActivityIndex RgwActivitySpan',
   'src/rgw/storage/buckets/objects/shared-pieces.ts': 'RgwShare RgwReference RgwHead.share RgwPiece.share RgwPart.share',
   'src/rgw/storage/identities/managed-policies.ts': 'RgwManagedPolicy.is_namesake',

@@ -1,12 +1,10 @@
 // Under a lasting fault of their links, the monitors settle on a leader and stay with it. After the repair, every monitor returns.
 import { describe, expect, test } from 'vitest'
-import { Options } from '../../../src/base/mod.ts'
 import { majorityOf, type PaxosMessage } from '../../../src/paxos/mod.ts'
 import { seedsFor } from '../../support/seeds.ts'
 import { PaxosCluster } from './cluster.ts'
+import { quorumOf, started, timing, work } from './workload.ts'
 
-const defaults = new Options()
-const timing = { leaseMs: defaults.get('mon_lease_ms'), electionTimeoutMs: defaults.get('mon_election_timeout_ms') }
 const FOREVER_MS = 1e9
 
 type Pair = readonly [number, number]
@@ -52,32 +50,6 @@ const shapes: Record<string, (cluster: PaxosCluster) => Pair[]> = {
   'a star': ({ count }) => pairsOf(count).filter((pair) => !pair.includes(0)),
   'random links': ({ count, rng }) => pairsOf(count).filter(([a, b]) => (b > 0 || a >= majorityOf(count)) && rng.chance(0.6)),
 }
-
-function started(seed: number, count: number): PaxosCluster {
-  const cluster = new PaxosCluster(seed, count, timing)
-  cluster.isRough = false
-  for (let rank = 0; rank < count; rank++) cluster.start(rank)
-  cluster.run(1000 + cluster.rng.below(1000))
-  return cluster
-}
-
-/** Proposes and reads all the time. @returns the number of new terms, and the longest time without a commit. */
-function work(cluster: PaxosCluster, forMs: number): { terms: number; stallMs: number } {
-  const termsBefore = cluster.leaders.size
-  let { length: commits } = cluster.acknowledged
-  let committedAt = cluster.now
-  let stallMs = 0
-  cluster.run(forMs, () => {
-    if (cluster.acknowledged.length > commits) committedAt = cluster.now
-    commits = cluster.acknowledged.length
-    stallMs = Math.max(stallMs, cluster.now - committedAt)
-    if (cluster.now - committedAt > 300) for (let rank = 0; rank < cluster.count; rank++) cluster.propose(rank)
-    cluster.read(cluster.rng.below(cluster.count))
-  })
-  return { terms: cluster.leaders.size - termsBefore, stallMs }
-}
-
-const quorumOf = (cluster: PaxosCluster): readonly number[] | undefined => cluster.mons[cluster.leader() ?? -1]?.node.quorum
 
 describe.each([3, 5])('%i monitors', (count) => {
   describe.each(Object.keys(faults))('%s', (fault) => {

@@ -106,7 +106,9 @@ interface Mon {
   life: number
   memory: Disk // visible immediately
   durable: Disk
-  writes: { effect: Extract<Effect, { kind: 'persist' }>; at: number }[]
+  writes: { effect: Extract<Effect, { kind: 'persist' }>; startedAt: number; at: number }[]
+  /** Returns the duration of a slow disk's next sync. */
+  slowDisk?: (() => number) | undefined
   offset: number // its monotonic clock against the world's
 }
 interface Link {
@@ -259,7 +261,7 @@ export class PaxosCluster {
     const members = this.#membersOn(mon.memory)
     if (members.epoch === mon.members.epoch) return
     mon.members = members
-    mon.writes = mon.writes.map(({ effect, at }) => ({ effect: { ...effect, whenDurable: [], token: undefined }, at }))
+    mon.writes = mon.writes.map((write) => ({ ...write, effect: { ...write.effect, whenDurable: [], token: undefined } }))
     this.step(rank, { type: 'members', rank: members.ids.indexOf(rank), count: members.ids.length, dead: [], forgot: false })
   }
 
@@ -270,7 +272,7 @@ export class PaxosCluster {
       else if (effect.kind === 'persist') {
         mon.memory.write(effect.write)
         for (const { version, value } of effect.write.commits ?? []) this.#committed(rank, version, new TextDecoder().decode(value))
-        mon.writes.push({ effect, at: this.now + (effect.sync ? 1 + this.rng.below(8) : 0) })
+        mon.writes.push({ effect, startedAt: this.now, at: effect.sync ? this.#endOfSync(mon) : this.now })
       } else if (effect.kind === 'role' && mon.node.role === 'leader') {
         const reign = `${mon.members.epoch} ${mon.node.epoch}`
         const known = this.leaders.get(reign)
@@ -279,6 +281,13 @@ export class PaxosCluster {
       }
       if (effect.kind === 'role') this.inFlight.delete(rank)
     }
+  }
+
+  /** As in the monitor's store, the writes that arrive during a slow sync share the next sync. */
+  #endOfSync({ writes, slowDisk }: Mon): number {
+    if (!slowDisk) return this.now + 1 + this.rng.below(8)
+    const [current = this.now, next] = new Set(writes.filter(({ effect }) => effect.sync).map(({ at }) => at))
+    return next ?? Math.max(current, this.now) + slowDisk()
   }
 
   #committed(rank: number, version: number, text: string): void {
@@ -379,7 +388,7 @@ export class PaxosCluster {
 
   #writeDone(rank: number): void {
     const mon = this.mons[rank] as Mon
-    const { effect } = mon.writes.shift()!
+    const { effect, startedAt } = mon.writes.shift()!
     // An unsynced write is in the disk's cache: modelled as durable only once a later synced one is done.
     if (!effect.sync) {
       this.#unsynced(rank).push(effect.write)
@@ -387,6 +396,7 @@ export class PaxosCluster {
     }
     for (const write of this.#unsynced(rank).splice(0)) mon.durable.write(write)
     mon.durable.write(effect.write)
+    this.step(rank, { type: 'synced', tookMs: this.now - startedAt })
     for (const send of effect.whenDurable) this.#send(rank, send.to, send.message)
     if (effect.token !== undefined) this.step(rank, { type: 'persisted', token: effect.token })
   }

@@ -123,8 +123,8 @@ describe('messages', () => {
         have,
       },
       { op: 'sync-gone', cookie: 1 },
-      { op: 'ping', stamp: 1.5, isLarge: true, trusts: false, stalled: true },
-      { op: 'pong', stamp: 1.5, isLarge: false, trusts: true, stalled: false },
+      { op: 'ping', stamp: 1.5, isLarge: true, trusts: false, stalled: true, syncMs: 250 },
+      { op: 'pong', stamp: 1.5, isLarge: false, trusts: true, stalled: false, syncMs: 0 },
     ]
     for (const message of messages) {
       const bytes = pb.MonPaxos.encode(encodePaxos(message) as pb.MonPaxos)
