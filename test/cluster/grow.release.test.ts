@@ -46,7 +46,23 @@ async function makeHosts(...names: string[]) {
     folder,
     names.map((name) => [name]),
   )
-  onTestFinished(async () => {
+  onTestFinished(async ({ task }) => {
+    for (const host of task.result?.state === 'fail' ? network.hosts : []) {
+      const logs = await host.run([
+        'find',
+        join(folder, host.address),
+        '-name',
+        '*.log',
+        '-path',
+        '*/log/*',
+        '-exec',
+        'tail',
+        '-vn40',
+        '{}',
+        '+',
+      ])
+      console.error(logs.stdout)
+    }
     await network.close()
     rmSync(folder, { recursive: true, force: true })
   })
