@@ -214,7 +214,7 @@ export async function openMonitorStore(
       config,
       codec: { parse: parseKeyring, format: formatKeyring, formatKey, cephKeyOf },
     })
-    repairs.sendTo((text) => services.log.add(`mon.${name}`, 'warn', text, 'cluster', env.clock.now()))
+    repairs.sendTo((text) => services.log.warnOfDisk(`mon.${name}`, text, env.clock.now()))
     return { store, services, monSecret: monKey.key, seat, place: options.places?.find((one) => one.name === name) }
   } catch (error) {
     await store.close()

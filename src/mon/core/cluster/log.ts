@@ -24,6 +24,8 @@ interface LogLine {
   readonly level: LogLevel
   readonly channel: string
   readonly text: string
+  /** The entry stays pending when the leader's term ends. Others may describe changes that are dropped then. */
+  readonly outlivesTerm?: boolean
 }
 
 const VERSIONS_KEPT_MAX = 500
@@ -37,6 +39,8 @@ const short: Readonly<Record<LogLevel, string>> = { debug: '[DBG]', info: '[INF]
 export interface LogService extends MonService {
   /** Adds an entry from this monitor. The leader includes it in the next proposal. A peon keeps it until `takeOutgoing`. */
   add(name: string, level: LogLevel, text: string, channel: string, nowMs: number): void
+  /** Adds a warning about this monitor's own disk. It survives the end of a term, which a slow disk or its repair can cause. */
+  warnOfDisk(name: string, text: string, nowMs: number): void
   /** Removes and returns a peon's entries, to be sent to the leader. */
   takeOutgoing(): readonly LogLine[]
 }
@@ -119,6 +123,9 @@ export function createLogService(): LogService {
     add(name, level, text, channel, nowMs) {
       push({ name, stampMs: nowMs, seq: ++own, level, channel, text })
     },
+    warnOfDisk(name, text, nowMs) {
+      push({ name, stampMs: nowMs, seq: ++own, level: 'warn', channel: 'cluster', text, outlivesTerm: true })
+    },
     takeOutgoing() {
       const lines = pending
       pending = []
@@ -132,7 +139,7 @@ export function createLogService(): LogService {
       oldest = first ? Number(fromUtf8(first)) : 0
     },
     onDeposed() {
-      pending = []
+      pending = pending.filter((line) => line.outlivesTerm)
       lastSeq.clear()
     },
     hasPending: () => pending.length > 0,

@@ -258,6 +258,17 @@ describe('the cluster log', () => {
     expect(seen.length).toBe(500)
     expect(seen.at(-1)).toBe('line 600')
   })
+
+  it("drops the pending lines at the end of a term, except a warning about the monitor's disk", () => {
+    const h = new Harness(createLogService())
+    h.service.add('mon.a', 'info', 'osd.0 marked down', 'cluster', 1)
+    h.service.warnOfDisk('mon.a', 'the store repaired a table', 2)
+    h.service.onDeposed?.(h.context)
+    h.commit()
+    expect(h.service.publish?.('log', 1, 'client.admin' as never, h.context)?.body).toMatchObject({
+      entries: [{ level: 'warn', text: 'the store repaired a table' }],
+    })
+  })
 })
 
 describe('auth', () => {
