@@ -16,7 +16,7 @@ const isBetter = (a: Candidate, b: Candidate): boolean => (a.handicap - b.handic
 
 export interface ElectorHost {
   readonly now: number
-  /** How badly this monitor is connected now. Zero if it has no bad link. */
+  /** How badly this monitor is suited to lead now. Zero if it has no bad link, and its disk does not lag. */
   handicap(): number
   /** Returns false for a monitor that is left out of elections because of its link or its disk. */
   hears(rank: number): boolean

@@ -25,10 +25,12 @@ import {
   SYNC_BYTES_MAX,
 } from './types.ts'
 
-type Deadline = PaxosDeadline | 'election' | 'ping' | 'probe' | 'sync'
+type Deadline = PaxosDeadline | 'election' | 'measure' | 'ping' | 'probe' | 'sync'
 
 /** A monitor that has had no quorum for this many lease periods also uses bad links and slow disks: a poor quorum is better than none. */
 const SELECTIVE_LEASES = 3
+/** A monitor with a slow disk syncs after this many idle lease periods, so that it notices the disk's recovery. */
+const MEASURE_LEASES = 3
 
 interface IncomingCopy {
   readonly provider: number
@@ -93,7 +95,7 @@ export class PaxosNode {
     const common = {
       send: (to: number, message: PaxosMessage): void => void this.#effects.push({ kind: 'send', to, message }),
       persist: (write: PersistWrite, sync: boolean, whenDurable: readonly Send[], token?: number): void =>
-        void this.#effects.push({ kind: 'persist', write, sync, whenDurable, token }),
+        this.#persist(write, sync, whenDurable, token),
       setDeadline: (name: Deadline, at: number | undefined): void => this.#setDeadline(name, at),
       withSyncs: (timeoutMs: number): number => this.#syncs.extend(timeoutMs, this.#now),
       isDead: (rank: number): boolean => this.#dead.has(rank),
@@ -115,7 +117,7 @@ export class PaxosNode {
           return node.#now
         },
         have: () => this.#paxos.have,
-        handicap: () => this.#links.handicap,
+        handicap: () => this.#links.handicap + Number(this.#syncs.lags(this.#now)),
         hears: (rank) => this.#hears(rank),
         onOutdated: (rank, isLate) => this.#onOutdated(rank, isLate),
         onElecting: () => this.#enter('electing'),
@@ -251,6 +253,7 @@ export class PaxosNode {
         return
       case 'synced':
         this.#syncs.synced(event.tookMs, this.#now)
+        this.#setDeadline('measure', this.#syncs.isSlow ? this.#now + MEASURE_LEASES * this.config.leaseMs : undefined)
         return
       case 'propose':
         this.#paxos.propose(event.value)
@@ -269,11 +272,17 @@ export class PaxosNode {
     else this.#deadlines.set(name, at)
   }
 
+  #persist(write: PersistWrite, sync: boolean, whenDurable: readonly Send[] = [], token?: number): void {
+    if (sync) this.#setDeadline('measure', undefined)
+    this.#effects.push({ kind: 'persist', write, sync, whenDurable, token })
+  }
+
   #onTick(): void {
     for (const [name, at] of [...this.#deadlines]) {
       if (at > this.#now || this.#deadlines.get(name) !== at) continue
       this.#deadlines.delete(name)
       if (name === 'election') this.#elector.onDeadline()
+      else if (name === 'measure') this.#persist({ electionEpoch: this.epoch }, true)
       else if (name === 'probe') this.#probe()
       else if (name === 'ping') this.#links.onDeadline()
       else if (name === 'sync') this.#bootstrap('the store copy timed out')
@@ -307,9 +316,11 @@ export class PaxosNode {
   /** Returns true if that monitor's probes and election messages count. */
   #hears(rank: number): boolean {
     const isUsable = this.#links.isUsable(rank)
-    if (isUsable && !this.#syncs.isTooSlow(rank, this.#now)) return true
+    if (isUsable && !this.#syncs.isTooSlow(rank)) return true
     if (this.#quorum.length > 0 || !(isUsable || this.#links.answers(rank))) return false
-    return !this.#links.reachesMajority || this.#now - this.#outSince > SELECTIVE_LEASES * this.config.leaseMs
+    return (
+      !this.#links.reachesMajority || this.#now - this.#outSince > SELECTIVE_LEASES * this.#syncs.extend(this.config.leaseMs, this.#now)
+    )
   }
 
   /** A quorum member catches up without help, but a monitor outside the quorum is asking to join. Only the leader can admit it. */
@@ -357,9 +368,6 @@ export class PaxosNode {
   #probe(): void {
     this.#setDeadline('probe', this.#now + this.config.electionTimeoutMs)
     this.#leaderless.clear()
-    // A monitor that is left out for its slow disk has nothing to write, so it must sync to notice the disk's recovery.
-    if (this.#syncs.ownMs(this.#now) > this.config.leaseMs)
-      this.#effects.push({ kind: 'persist', write: { electionEpoch: this.epoch }, sync: true, whenDurable: [], token: undefined })
     for (let to = 0; to < this.config.count; to++) {
       if (to !== this.config.rank) this.#send(to, { op: 'probe', epoch: this.epoch })
     }
@@ -491,7 +499,7 @@ export class PaxosNode {
       }
       const replace = { entries: incoming.entries, valuesFrom: m.valuesFrom, values: incoming.values }
       const write: PersistWrite = { electionEpoch: this.epoch, replace, ...(recovery && { forgot: false }) }
-      this.#effects.push({ kind: 'persist', write, sync: true, whenDurable: [], token: undefined })
+      this.#persist(write, true)
       this.#paxos.replaced({ first: m.valuesFrom, last: m.have.last })
     }
     this.#bootstrap('the store copy is complete')

@@ -18,13 +18,13 @@ function slowDown(cluster: PaxosCluster, rank: number, syncMs: number): void {
   cluster.mons[rank]!.slowDisk = () => (syncMs * (1 + cluster.rng.next())) / 2
 }
 
-function repair(cluster: PaxosCluster): void {
+function repair(cluster: PaxosCluster, forMs: number): void {
   cluster.heal()
   for (const [rank, mon] of cluster.mons.entries()) {
     mon.slowDisk = undefined
     if (!mon.up) cluster.start(rank)
   }
-  work(cluster, 25_000)
+  work(cluster, forMs)
 }
 
 describe.each([2, 3, 5])('%i monitors', (count) => {
@@ -47,7 +47,7 @@ describe.each([2, 3, 5])('%i monitors', (count) => {
         cluster.start(slowRanks[0]!)
         expect(work(cluster, 40_000).stallMs, `seed ${seed}`).toBeLessThan(6000 + 12 * syncMs)
         expect(work(cluster, 30_000).terms, `seed ${seed}`).toBe(0)
-        repair(cluster)
+        repair(cluster, 25_000)
         expect(quorumOf(cluster), `seed ${seed}`).toHaveLength(count)
       }
     })
@@ -62,6 +62,30 @@ test.each([0, 1, 2])('two fast monitors do not wait for the very slow disk of ra
   expect(quorumOf(cluster)).toEqual([0, 1, 2].filter((other) => other !== rank))
 })
 
+test.each([
+  [0, 1200, 5000],
+  [0, 2000, 5000],
+  [0, 600, 3000],
+  [400, 1300, 2600],
+  [0, 300, 600, 1500, 8000],
+])('monitors whose disks differ keep committing: %j %j %j', (...speeds) => {
+  for (const seed of seedsFor({ short: 2, long: 6, release: 30 })) {
+    const cluster = started(seed, speeds.length)
+    const unused = [...speeds]
+    for (const rank of speeds.keys()) slowDown(cluster, rank, unused.splice(cluster.rng.below(unused.length), 1)[0]!)
+    expect(work(cluster, 60_000).stallMs, `seed ${seed}`).toBeLessThan(40_000)
+    expect(work(cluster, 60_000).stallMs, `seed ${seed}`).toBeLessThan(15_000)
+  }
+})
+
+test.each([1000, 2000])('idle monitors remember syncs of %i ms, so a change needs no election', (syncMs) => {
+  const cluster = started(1, 3)
+  for (const rank of [0, 1, 2]) slowDown(cluster, rank, syncMs)
+  work(cluster, 40_000)
+  cluster.run(60_000)
+  expect(work(cluster, 10_000).terms).toBe(0)
+})
+
 test.each([2, 3, 5])('%i monitors with erratic disks lose nothing under random faults', (count) => {
   for (const seed of seedsFor({ short: 3, long: 10, release: 100 })) {
     const cluster = started(seed, count)
@@ -73,7 +97,8 @@ test.each([2, 3, 5])('%i monitors with erratic disks lose nothing under random f
       if (rng.chance(0.05)) cluster.propose(rank)
       cluster.read(rank)
     })
-    repair(cluster)
+    // A vote for a candidate that has hung since can take twice the longest timeout to expire.
+    repair(cluster, 60_000)
     for (const { memory } of cluster.mons)
       for (const { version, text } of cluster.acknowledged.slice(0, -1)) expect(memory.applied[version - 1], `seed ${seed}`).toBe(text)
   }
@@ -93,7 +118,7 @@ test('a hung leader is replaced as quickly as before, once the disks have been f
   for (const rank of [0, 1, 2]) slowDown(cluster, rank, 2000)
   work(cluster, 20_000)
   for (const mon of cluster.mons) mon.slowDisk = undefined
-  work(cluster, 30_000)
+  cluster.run(30_000)
   cluster.mons[cluster.leader()!]!.paused = true
   expect(work(cluster, 10_000).stallMs).toBeLessThan(3000)
 })
