@@ -69,6 +69,7 @@ export const stagingContents: FolderContents = {
 const runFiles = named(
   /^((mon|osd|mds|rgw)\.[\w-]{1,64}|dashboard|backup)\.(json|json\.lock|json\.stopped|json\.SIG[A-Z0-9]{1,8}|ended|paused|fault-uses|keep-memory)$/,
   /^(owner|partition|cuts|faults|setup)\.json$/,
+  'faults.json.lock',
   'inline.lock',
   's3-keys-applied',
   'stores',

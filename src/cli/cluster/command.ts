@@ -1,6 +1,6 @@
 // Declares a `cluster` command, which acts on the daemons of a data directory.
 import { resolve } from 'node:path'
-import { assertNotInUseElsewhere, assertStatesKnown } from '../../../cluster/internal.ts'
+import { assertNotInUseElsewhere, assertStatesKnown, lockFaults } from '../../../cluster/internal.ts'
 import { daemonsOf, hasCluster, parseDaemonId, type Runner, readLayout } from '../../../cluster/mod.ts'
 import { directoryRunner } from '../../../cluster/server/remote.ts'
 import { SepiolaError } from '../../base/mod.ts'
@@ -26,16 +26,19 @@ export type ClusterCall<F extends Flags = NoFlags> = CommandLine<F> & ClusterSes
 interface ClusterDeclaration<F extends Flags> extends Declaration<F, NoFlags, ClusterSession, void> {
   /** What the command does to the daemons, if it writes no files. Root may then run it in the directory of another user. */
   readonly only?: 'lists' | 'signals'
+  /** The command changes the stored faults or cuts, so it waits for other such commands. */
+  readonly changesFaults?: boolean
 }
 
-export const clusterCommand = <const F extends Flags = NoFlags>({ run, only, ...syntax }: ClusterDeclaration<F>): Command =>
+export const clusterCommand = <const F extends Flags = NoFlags>({ run, only, changesFaults, ...syntax }: ClusterDeclaration<F>): Command =>
   command<F>({
     prefix: 'sepiola cluster',
     ...syntax,
     async run(call) {
       const { globals, io } = call
       const dir = resolve(globals.dir)
-      if (!io.runner && hasCluster(dir)) {
+      const isLocal = !io.runner && hasCluster(dir)
+      if (isLocal) {
         await (only === 'lists' ? assertStatesKnown : assertNotInUseElsewhere)(dir, readLayout(dir))
         if (!only) assertNotRootFor(paths.layout(dir))
       }
@@ -44,9 +47,11 @@ export const clusterCommand = <const F extends Flags = NoFlags>({ run, only, ...
         unused = []
         return connector({ ...globals, protocol: 'sepiola' }, io.signal)
       }
+      const lock = isLocal && changesFaults ? await lockFaults(dir, io.signal) : undefined
       try {
         await run({ ...call, dir, runner: () => io.runner ?? directoryRunner(dir), ownConnector })
       } finally {
+        await lock?.release()
         if (unused.length > 0) io.err(`warning: ${unused.join(', ')} had no effect: the command acts through the data directory ${dir}`)
       }
       return 0

@@ -120,6 +120,7 @@ const linkCommand = (name: string, summary: string, change: typeof cutLink, repo
     arguments: { FROM: END, TO: 'the other end of the link' },
     flags: { 'one-way': { help: 'change only the direction from FROM to TO' } },
     notes: [CLIENTS],
+    changesFaults: true,
     async run(call) {
       const [from = '', to = ''] = call.args.map(nameOfEnd)
       const wasCut = call
@@ -154,6 +155,7 @@ export const FAULT_COMMANDS = [
   clusterCommand({
     name: 'heal',
     summary: 'Removes the network partition, and restores all cut links.',
+    changesFaults: true,
     async run({ io, runner }) {
       const hadCuts = runner().cuts().length > 0
       await healNetwork(runner())
@@ -172,6 +174,7 @@ export const FAULT_COMMANDS = [
     // With the FAULT s3, this command serves every gateway.
     flags: S3_FAULT_FLAGS,
     notes: [FAULTS],
+    changesFaults: true,
     run: inject,
   }),
   clusterCommand({
@@ -180,6 +183,7 @@ export const FAULT_COMMANDS = [
     arguments: { "'OPERATION BUCKET/KEY'": 'an S3 operation name, such as PutObject, and the buckets and keys to match; * is a wildcard' },
     minArguments: 0,
     flags: S3_FAULT_FLAGS,
+    changesFaults: true,
     run: (call) => inject({ ...call, args: ['rgw.a', 's3', ...call.args] }),
   }),
   clusterCommand({
