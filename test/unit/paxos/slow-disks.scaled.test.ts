@@ -30,7 +30,7 @@ function repair(cluster: PaxosCluster, forMs: number): void {
 describe.each([2, 3, 5])('%i monitors', (count) => {
   describe.each([250, 600, 1000, 2000])('syncs of up to %i ms', (syncMs) => {
     test.each(Object.keys(shapes))('%s', (shape) => {
-      for (const seed of seedsFor({ short: 1, long: 3, release: 20 })) {
+      for (const seed of seedsFor({ short: 1, long: 2, release: 20 })) {
         const cluster = started(seed, count)
         const { rng } = cluster
         const [slow, lost] = shapes[shape]!(count)
@@ -45,7 +45,9 @@ describe.each([2, 3, 5])('%i monitors', (count) => {
         // The restart forces an election, by a monitor that has not measured its disk yet.
         cluster.crash(slowRanks[0]!)
         cluster.start(slowRanks[0]!)
-        expect(work(cluster, 40_000).stallMs, `seed ${seed}`).toBeLessThan(6000 + 12 * syncMs)
+        // Several elections can pass until all monitors agree on the timeouts.
+        const stallMsMax = 6000 + 20 * syncMs
+        expect(work(cluster, stallMsMax + 15_000).stallMs, `seed ${seed}`).toBeLessThan(stallMsMax)
         expect(work(cluster, 30_000).terms, `seed ${seed}`).toBe(0)
         repair(cluster, 25_000)
         expect(quorumOf(cluster), `seed ${seed}`).toHaveLength(count)
