@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { errno } from '../../../../src/base/mod.ts'
 import { decode, type Input, u8, u64 } from '../../../../src/ceph/encoding/mod.ts'
 import { osdMapTable } from '../../../../src/ceph/maps/osdmap-table.ts'
@@ -16,6 +16,13 @@ beforeAll(async () => {
   await cluster.mkfs()
   await cluster.startAll()
   await cluster.run({ prefix: 'log', logtext: ['begun'] })
+})
+// A test that keeps this process busy can cost the monitors their quorum, and they then close the next test's sessions.
+beforeEach(async () => {
+  await until('a quorum', async () => {
+    await cluster.run({ prefix: 'config-key set', key: 'awake', val: 'yes' })
+    return [...cluster.monitors.values()].every(({ quorum }) => quorum.length === 3)
+  })
 })
 afterAll(async () => {
   await cluster.close()
