@@ -247,9 +247,11 @@ export const imageRows: Rows = {
   'RBD.trash.move': moving((io, name, limit) => RBD.trash.move(io, name, 0, limit)),
   'RBD.trash.restore': moving((io, _, limit, id) => RBD.trash.restore(io, id, undefined, limit), trashed),
   'RBD.trash.list': inPool((io, _, limit) => RBD.trash.list(io, limit)),
-  'RBD.childrenOf': inPool((io, _, limit, imageId) =>
-    RBD.childrenOf(io, { poolId: io.poolId, namespace: io.namespace, imageId, snapId: 1 }, limit),
-  ),
+  'RBD.childrenOf': {
+    ...inPool((io, _, limit, imageId) => RBD.childrenOf(io, { poolId: io.poolId, namespace: io.namespace, imageId, snapId: 1 }, limit)),
+    // It reads every namespace, and each scene adds another.
+    isEndless: true,
+  },
   'RBD.list': inPool((io, _, limit) => RBD.list(io, limit)),
   'RBD.list, with a signal in place of its options': bySignal(inPool((io, _, { signal }) => RBD.list(io, signal))),
   'RBD.namespace.list': inPool((io, _, limit) => RBD.namespace.list(io, limit)),
