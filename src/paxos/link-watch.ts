@@ -79,6 +79,7 @@ export class LinkWatch {
   #dueAt = Number.POSITIVE_INFINITY
   /** When this monitor last found that its own process had not run for a while. */
   #stalledAt = Number.NEGATIVE_INFINITY
+  #stallMs = 0
 
   constructor(config: PaxosConfig, host: LinkWatchHost) {
     this.#config = config
@@ -128,6 +129,12 @@ export class LinkWatch {
   }
   #answers({ answeredAt }: Link): boolean {
     return this.#host.now - answeredAt < this.#config.leaseMs
+  }
+
+  /** Returns the greatest possible length of this process's latest stall, or zero if it was noticed before that time. */
+  stallMsSince(at: number): number {
+    this.#noteStall()
+    return this.#stalledAt > at ? this.#stallMs : 0
   }
 
   /** Called for every message from a peer. */
@@ -243,9 +250,12 @@ export class LinkWatch {
     this.#host.send(rank, { op: 'ping', stamp: now, isLarge, ...this.#opinion(link) })
   }
 
+  get #intervalMs(): number {
+    return Math.min(this.#config.electionTimeoutMs, this.#config.leaseMs / 2)
+  }
+
   #schedule(): void {
-    const intervalMs = Math.min(this.#config.electionTimeoutMs, this.#config.leaseMs / 2)
-    const at = this.#links.size > 0 ? this.#host.now + intervalMs : undefined
+    const at = this.#links.size > 0 ? this.#host.now + this.#intervalMs : undefined
     this.#dueAt = at ?? Number.POSITIVE_INFINITY
     this.#host.setDeadline('ping', at)
   }
@@ -255,6 +265,7 @@ export class LinkWatch {
     const { now } = this.#host
     if (now - this.#dueAt < this.#timelyMs / 2) return
     this.#stalledAt = now
+    this.#stallMs = now - this.#dueAt + this.#intervalMs
     for (const link of this.#links.values()) if (link.waitingSince !== undefined) link.waitingSince = now
   }
 }

@@ -252,7 +252,8 @@ export class PaxosNode {
         this.#paxos.persisted(event.token)
         return
       case 'synced':
-        this.#syncs.synced(event.tookMs, this.#now)
+        // A pause of this process says nothing about its disk.
+        this.#syncs.synced(Math.max(0, event.tookMs - this.#links.stallMsSince(this.#now - event.tookMs)), this.#now)
         this.#setDeadline('measure', this.#syncs.isSlow ? this.#now + MEASURE_LEASES * this.config.leaseMs : undefined)
         return
       case 'propose':

@@ -106,6 +106,18 @@ test.each([2, 3, 5])('%i monitors with erratic disks lose nothing under random f
   }
 })
 
+test('a monitor that is paused in the middle of a sync returns within a second', () => {
+  const cluster = started(1, 3)
+  const mon = cluster.mons[2]!
+  cluster.propose(0)
+  while (!mon.writes.some(({ effect }) => effect.sync)) cluster.advance()
+  mon.paused = true
+  work(cluster, 5000)
+  mon.paused = false
+  work(cluster, 1000)
+  expect(quorumOf(cluster)).toEqual([0, 1, 2])
+})
+
 test('a new cluster, which sends no pings yet, elects its first leader', () => {
   const cluster = new PaxosCluster(1, 3, timing)
   cluster.isRough = cluster.watchesLinks = false
