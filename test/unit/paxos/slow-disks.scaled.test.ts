@@ -101,8 +101,9 @@ test.each([2, 3, 5])('%i monitors with erratic disks lose nothing under random f
     })
     // A vote for a candidate that has hung since can take twice the longest timeout to expire.
     repair(cluster, 60_000)
+    cluster.run(1000)
     for (const { memory } of cluster.mons)
-      for (const { version, text } of cluster.acknowledged.slice(0, -1)) expect(memory.applied[version - 1], `seed ${seed}`).toBe(text)
+      for (const { version, text } of cluster.acknowledged) expect(memory.applied[version - 1], `seed ${seed}`).toBe(text)
   }
 })
 
