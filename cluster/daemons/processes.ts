@@ -95,7 +95,7 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   removeFile(paths.ended(dir, daemon))
   const servesData = /^(osd|rgw|mds)\./.test(daemon)
   const semiSpaceMib = servesData ? memoryPlanOf(layout, 'processes').semiSpaceMib : QUIET_SEMI_SPACE_MIB
-  const { child, giveUp } = startInBackground({
+  const { child, stop } = startInBackground({
     args: [entryPoint(), 'daemon', daemon, '--dir', dir],
     nodeOptions: [...startupHeapOptions(semiSpaceMib), semiSpaceOption(semiSpaceMib)],
     env: { ...MALLOC_SETTINGS, ...process.env, SEPIOLA_DIR: '' },
@@ -114,7 +114,7 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   }
   let stopping: Promise<void> | undefined
   const cancel = (): void => {
-    stopping = giveUp(STOP_PATIENCE_MS)
+    stopping = stop(STOP_PATIENCE_MS)
   }
   signal?.addEventListener('abort', cancel)
   await new Promise<void>((resolve, reject) => {

@@ -17,6 +17,7 @@ export const WITHOUT_SIGNAL: Readonly<Record<string, readonly string[]>> = {
     'Rgw#stop',
     'Rgw#abandon',
     'assertRunning',
+    'Background#stop',
   ],
   'it waits only for the promise or the stream that it is given': ['absent', 'KeepAlive#during', 'RBD.mergeDiffs'],
   'it starts or stops a daemon on this machine, and does not wait for the cluster': [

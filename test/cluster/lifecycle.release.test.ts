@@ -151,7 +151,7 @@ test('`down` waits for a process that has no pid file', async () => {
   const args = ['-e', "process.on('message', () => process.exit())"]
   const { child, giveUp } = startInBackground({ args, nodeOptions: [], env: {}, log, name: 'osd.0', note: paths.ended(dir, 'osd.0') })
   closeSync(log)
-  onTestFinished(() => giveUp(10_000))
+  onTestFinished(giveUp)
   const down = runCommandInside(['down', '--dir', dir]).then(() => processIdentity(child.pid as number))
   await daemons()
   child.send('exit')

@@ -1,4 +1,4 @@
-// Giving up a script waits for the script itself, although its shell dies first. Its disk can then be unmounted.
+// Stopping a script waits for the script itself, although its shell dies first. Its disk can then be unmounted.
 import { once } from 'node:events'
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -11,20 +11,20 @@ async function start(onSigterm: string) {
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }))
   const log = openSync(join(dir, 'log'), 'a')
   const args = ['-e', `process.on('SIGTERM', () => { ${onSigterm} }); setTimeout(() => {}, 240_000); process.send(process.pid)`]
-  const { child, giveUp } = startInBackground({ args, nodeOptions: [], env: {}, log, name: 'osd.0', note: join(dir, 'ended') })
+  const { child, stop } = startInBackground({ args, nodeOptions: [], env: {}, log, name: 'osd.0', note: join(dir, 'ended') })
   closeSync(log)
   const [pid] = (await once(child, 'message')) as [number]
-  return { pid, giveUp, logged: () => readFileSync(join(dir, 'log'), 'utf8') }
+  return { pid, stop, logged: () => readFileSync(join(dir, 'log'), 'utf8') }
 }
 
-test('a script that takes its time to stop has stopped when it has been given up', async () => {
-  const { giveUp, logged } = await start("setTimeout(() => { console.log('stopped'); process.exit() }, 300)")
-  await giveUp(60_000)
+test('a script that takes its time to stop has exited when `stop` resolves', async () => {
+  const { stop, logged } = await start("setTimeout(() => { console.log('stopped'); process.exit() }, 300)")
+  await stop(60_000)
   expect(logged()).toContain('stopped')
 })
 
 test('a script that ignores SIGTERM is killed', async () => {
-  const { pid, giveUp } = await start('')
-  await giveUp(100)
+  const { pid, stop } = await start('')
+  await stop(100)
   await expect.poll(() => processIdentity(pid)).toBeUndefined()
 })

@@ -31,8 +31,10 @@ const NOTE_SIGNAL = 'umask 077; note=$1; shift; "$@"; status=$?; [ $status -le 1
 interface Background {
   /** It can send IPC messages until it is disconnected. */
   readonly child: ChildProcess
+  /** Sends SIGTERM, and does not wait. */
+  giveUp(): void
   /** Stops a script that is still connected: sends SIGTERM and then SIGKILL, and waits up to `patienceMs` for its exit after each. */
-  giveUp(patienceMs: number): Promise<void>
+  stop(patienceMs: number): Promise<void>
 }
 
 export function startInBackground({ args, nodeOptions, env, log, name, note }: BackgroundOptions): Background {
@@ -53,13 +55,13 @@ export function startInBackground({ args, nodeOptions, env, log, name, note }: B
       logUnless(error, processLog, `cannot stop ${name}`, 'ESRCH')
     }
   }
-  const giveUp = async (patienceMs: number): Promise<void> => {
+  const stop = async (patienceMs: number): Promise<void> => {
     for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
       send(signal)
       if (await withDeadline(referencedTimers, { ms: patienceMs }, closed)) return
     }
   }
-  return { child, giveUp }
+  return { child, giveUp: () => send('SIGTERM'), stop }
 }
 
 /** Returns the shell that waits for a running script, or undefined if the script was started without it or the system has no /proc. */
