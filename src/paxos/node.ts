@@ -176,6 +176,10 @@ export class PaxosNode {
   get badLinks(): readonly number[] {
     return this.#links.unusable
   }
+  /** The duration of the latest sync, without any pause of this process. */
+  get latestSyncMs(): number {
+    return this.#syncs.latestMs
+  }
   get firstCommitted(): number {
     return this.#paxos.first
   }

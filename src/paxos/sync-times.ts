@@ -39,6 +39,10 @@ export class SyncTimes {
     return this.#slowest.tookMs * 0.5 ** ((now - this.#slowest.at) / HALF_LIFE_MS)
   }
 
+  get latestMs(): number {
+    return this.#latestMs
+  }
+
   /** Returns true if the latest sync delays the detection of a failed leader. The monitor must then measure again, even if it is idle. */
   get isSlow(): boolean {
     return this.#config.count > 1 && TIMEOUT_SYNCS * this.#latestMs > this.#config.leaseMs

@@ -103,13 +103,13 @@ export class PaxosDriver {
 
   #onSynced(startedAt: number): void {
     const now = this.#env.clock.monotonic()
-    const tookMs = now - startedAt
+    this.step({ type: 'synced', tookMs: now - startedAt })
+    const tookMs = this.node.latestSyncMs
     const { count, leaseMs } = this.node.config
     if (count > 1 && tookMs > leaseMs && now - this.#slowSyncLoggedAt > SLOW_SYNC_LOG_INTERVAL_MS) {
       this.#slowSyncLoggedAt = now
       this.#log.warn({}, `a write to the store took ${Math.round(tookMs)} ms; a slow disk can keep this monitor out of the quorum`)
     }
-    this.step({ type: 'synced', tookMs })
   }
 
   #armTimer(): void {

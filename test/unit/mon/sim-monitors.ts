@@ -1,5 +1,5 @@
 // Three monitors in a simulated world, and the faults that tests inject into them.
-import { type EntityName, Options, silentLogger } from '../../../src/base/mod.ts'
+import { type EntityName, Options, silentLogger, warningsLogger } from '../../../src/base/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 import { type Monitor, mkfsMonitor, startMonitor } from '../../../src/mon/mod.ts'
 import type { BackupProgram } from '../../../src/mon/types.ts'
@@ -13,6 +13,7 @@ export class SimMonitors {
   readonly keyring = new Map<EntityName, KeyringEntry>()
   readonly monitors = new Map<string, Monitor>()
   readonly fatal: string[] = []
+  readonly warnings: string[] = []
   /** Called at each start of a monitor. */
   backups: ((name: string) => BackupProgram) | undefined
 
@@ -47,7 +48,7 @@ export class SimMonitors {
       name,
       dataDir: '/mon',
       options: new Options(this.#options),
-      log: silentLogger,
+      log: warningsLogger((_level, _fields, message) => void this.warnings.push(`${name}: ${message}`)),
       onFatal,
       backups: this.backups?.(name),
     }).then(
