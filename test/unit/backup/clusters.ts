@@ -37,12 +37,15 @@ export async function describeImage(io: IoCtx, name: string): Promise<unknown> {
   }
 }
 
+class Interruption extends Error {}
+
 /** Makes the kinds fail once they have read this many chunks. */
 const failingAfter = (chunks: number, kinds: readonly DataKind[]): DataKind[] => {
   let left = chunks
   return kinds.map((kind) => ({
     ...kind,
-    plan: (context) => kind.plan({ ...context, get: (id) => (left-- > 0 ? context.get(id) : Promise.reject(new Error('interrupted'))) }),
+    plan: (context) =>
+      kind.plan({ ...context, get: (id) => (left-- > 0 ? context.get(id) : Promise.reject(new Interruption('interrupted'))) }),
   }))
 }
 
@@ -56,19 +59,26 @@ export async function simulated(options: SimulationOptions = {}) {
     files.size === 0
       ? Repository.create(rados.env, memoryTarget(files), PASSPHRASE, 4)
       : Repository.open(rados.env, memoryTarget(files), PASSPHRASE)
+  /** @returns the notes. */
+  const restore = async (files: Files, { chunksMax, kinds: all = KINDS, ...given }: RestoreChoices = {}) => {
+    const notes: string[] = []
+    const kinds = chunksMax === undefined ? all : failingAfter(chunksMax, all)
+    await restoreBackup(await open(files), rados, { kinds, signal, ...given, onNote: (note) => notes.push(note) })
+    return notes
+  }
   return {
     sim,
     rados,
     s3: (credentials?: { accessKeyId: string; secretAccessKey: string }) =>
       new S3({ ...sim.s3.client, ...(credentials && { credentials }) }),
     backUp: async (files: Files, kinds = KINDS) => createBackup(await open(files), rados, { kinds, signal }),
-    /** @returns the notes. */
-    async restore(files: Files, { chunksMax, kinds: all = KINDS, ...given }: RestoreChoices = {}) {
-      const notes: string[] = []
-      const kinds = chunksMax === undefined ? all : failingAfter(chunksMax, all)
-      await restoreBackup(await open(files), rados, { kinds, signal, ...given, onNote: (note) => notes.push(note) })
-      return notes
-    },
+    restore,
+    /** Resumes the restore if `chunksMax` has interrupted it. A small backup can finish earlier. @returns the notes of the last run. */
+    restoreToEnd: (files: Files, choices: RestoreChoices) =>
+      restore(files, choices).catch((error: unknown) => {
+        if (!(error instanceof Interruption)) throw error
+        return restore(files, { ...choices, chunksMax: undefined })
+      }),
     async command(args: Record<string, unknown>): Promise<string> {
       const { rc, outs, out } = await rados.monCommand(args)
       if (rc < 0) throw new Error(outs)

@@ -16,7 +16,7 @@ async function mounted(seed = 1) {
   return { ...cluster, fs: await FileSystem.mount(cluster.rados) }
 }
 
-test.each(seedsFor({ long: 4, campaign: 40 }))(
+test.each(seedsFor({ long: 4, campaign: 40 }, [303871231]))(
   'seed %i: a history is restored with its snapshots and every attribute, also after an interruption',
   async (seed) => {
     const [source, target, files, random] = [await mounted(seed), await mounted(), new Map() as Files, new SimRandom(seed, 'history')]
@@ -24,8 +24,8 @@ test.each(seedsFor({ long: 4, campaign: 40 }))(
       await changeRandomly(source.fs, random, 120)
       expect((await source.backUp(files, kinds)).notes).toEqual([])
     }
-    if (seed % 2 === 1) await target.restore(files, { kinds, chunksMax: random.below(8) }).catch(() => {})
-    expect((await target.restore(files, { kinds })).filter((note) => !note.startsWith('continuing'))).toEqual([])
+    const notes = await target.restoreToEnd(files, { kinds, chunksMax: seed % 2 === 1 ? random.below(8) : undefined })
+    expect(notes.filter((note) => !note.startsWith('continuing'))).toEqual([])
     expect(await describeExactly(target.fs)).toEqual(await describeExactly(source.fs))
   },
 )

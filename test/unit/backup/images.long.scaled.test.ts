@@ -32,12 +32,7 @@ test.each(seedsFor({ long: 4, campaign: 20 }))(
 
       const target = await simulated({ rgw: 0 })
       const restored = await poolIn(target)
-      await target.restore(files, { kinds, chunksMax: seed }).catch(() => {})
-      if (
-        (await RBD.list(restored)).some(({ name }) => name.startsWith('sepiola-restore-')) ||
-        (await RBD.list(restored)).length < expected.length
-      )
-        await target.restore(files, { kinds })
+      await target.restoreToEnd(files, { kinds, chunksMax: seed % 16 })
       expect(await describeAll(restored)).toEqual(expected)
       for (const [name, description] of expected) {
         await expect(target.restore(files, { kinds, selection: { type: 'image', name: `rbd/${name}` } })).rejects.toThrow('already has')

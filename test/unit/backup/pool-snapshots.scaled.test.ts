@@ -26,8 +26,7 @@ describe.each(SNAPSHOT_MODES)('%s snapshots', (mode) => {
       await history.advance(25)
       await source.backUp(files, kinds)
       const selection = { type: 'pool', name: 'data', as: `copy${round}` } as const
-      if (await target.restore(files, { kinds, selection, chunksMax: seed + round }).then(() => false, Boolean))
-        await target.restore(files, { kinds, selection })
+      await target.restoreToEnd(files, { kinds, selection, chunksMax: (seed % 16) + round })
       expect(await history.describe(target.rados, selection.as)).toEqual(await history.describe(source.rados))
     }
   })
