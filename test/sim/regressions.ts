@@ -107,6 +107,7 @@ export const regressions: readonly Regression[] = [
       found: 'the check expected a stalled download to keep its data although the disk had filled up',
     }),
   ),
+  { workload: 'server', seed: 743956510, found: 'the check expected a start without a repair after damage far beyond the guarantee' },
   {
     workload: 'lostrecords',
     seed: 100138,

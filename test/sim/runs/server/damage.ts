@@ -1,5 +1,6 @@
 // Damage to the block file of a server, and the objects that it may cost: single bad sectors, a run of sectors, and a lost end.
 import type { SimMachine, SimRandom } from '../../../../src/env/sim/mod.ts'
+import { TOLERATED_RUN_BLOCKS } from '../../../../src/store/block/layout.ts'
 import { logPlace } from '../../../../src/store/mod.ts'
 import { damageRun, type Inode, RUN_FAULTS } from '../../../support/bad-sectors.ts'
 import { type Content, idOf } from './contents.ts'
@@ -12,6 +13,7 @@ export class BadSectors {
   /** The contents that had data in a damaged sector. */
   readonly #contents = new Set<number>()
   #hasHitOther = false
+  #runSectors = 0
   readonly #sectors = new Set<number>()
 
   /**
@@ -48,6 +50,7 @@ export class BadSectors {
   }
   #damageRun(file: Inode, at: number, earlier: Inode, random: SimRandom): string {
     const count = 1 + random.below(random.pick([32, RUN_SECTORS_MAX]))
+    this.#runSectors = count
     const start = Math.max(0, at / SECTOR - random.below(count))
     const fault = random.pick(RUN_FAULTS)
     this.#noteContents(file, start * SECTOR, (start + count) * SECTOR)
@@ -70,6 +73,11 @@ export class BadSectors {
       const id = idOf(file.peek(at, SECTOR))
       if (id !== undefined) this.#contents.add(id)
     }
+  }
+
+  /** Whether the damage exceeds the guaranteed run and one other sector. */
+  get areMany(): boolean {
+    return this.#runSectors > TOLERATED_RUN_BLOCKS || this.#sectors.size > 1
   }
 
   holds({ id }: Content): boolean {

@@ -206,6 +206,7 @@ class ServerRun {
     await world.sleep(CHECKPOINT_MS)
     const live = new Set([...this.#model.objects.keys()].flatMap((url) => this.#contentsOf(url)).map(({ id }) => id))
     for (const kind of this.#badSectors.inflict(machine, live, earlier, this.#random)) this.#cluster.countFault(this.faultCounts, kind)
+    this.#server.isHeavilyDamaged = this.#badSectors.areMany
     if (this.#random.chance(0.5)) await this.#restart()
     await this.#settleDamage()
   }

@@ -3,13 +3,15 @@ import { onlyReaderCheck } from '../../../../cluster/daemons/only-reader.ts'
 import { SERVER_DEFAULTS } from '../../../../cluster/daemons/start.ts'
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type EntityName, fromUtf8, Options } from '../../../../src/base/mod.ts'
-import { type Env, LocalNetwork } from '../../../../src/env/mod.ts'
+import { type Env, LocalNetwork, MixedFiles } from '../../../../src/env/mod.ts'
 import type { KillOptions } from '../../../../src/env/sim/mod.ts'
 import { Rados } from '../../../../src/librados/mod.ts'
 import { type Monitor, mkfsMonitor, startMonitor } from '../../../../src/mon/mod.ts'
 import { generateKey } from '../../../../src/msg/mod.ts'
 import { mkfsOsd, startOsd } from '../../../../src/osd/mod.ts'
 import { type InProcessResponse, type Rgw, startRgw } from '../../../../src/rgw/mod.ts'
+import { repairBuckets } from '../../../../src/rgw/service/admin/repair.ts'
+import { fsckBlockStore } from '../../../../src/store/mod.ts'
 import { signedHeaders } from '../../../bench/s3-sign.ts'
 import { allowManySlots } from '../../../support/local-osds.ts'
 import { reportFailure, runScenario, step } from '../../scenario.ts'
@@ -50,10 +52,13 @@ export class SimServer {
   readonly #key: Uint8Array
   #life: Life | undefined
   #monitor: Monitor | undefined
+  #hasUnsettledLoss = false
   /** The number of times that the process has been started. */
   starts = 0
   /** While the disk fails, a daemon may exit or fail to start. The process is then started again, as its supervisor would do. */
   isDiskFailing = false
+  /** Heavy damage can look like an older block file. The refused store and its buckets are then repaired, as the messages advise. */
+  isHeavilyDamaged = false
   /** Applies to the Env of each later start. */
   wrapEnv = (env: Env): Env => env
 
@@ -114,7 +119,13 @@ export class SimServer {
     })
     this.#monitor = await startMonitor({ ...partsOf('mon.a'), name: 'a', pausesRotation: true })
     const place = { host: HOST, port: 6800, crushLocation: { root: 'default', host: 'server' } }
-    await startOsd({ ...partsOf('osd.0'), ...place, id: 0, store: 'block', monHosts: [MONITOR], secret: this.#key })
+    const start = () => startOsd({ ...partsOf('osd.0'), ...place, id: 0, store: 'block', monHosts: [MONITOR], secret: this.#key })
+    await start().catch(async (error: unknown) => {
+      if (!(this.isHeavilyDamaged && error instanceof MixedFiles)) throw error
+      this.#hasUnsettledLoss = true
+      await fsckBlockStore(env, '/data/osd.0', { repair: true })
+      await start()
+    })
     const rados = await this.#connect(env)
     rados.useLocalOsds({ blockFiles: new Map([[0, BLOCK_FILE]]), mayStage: true })
     const createPool = rados.createPool.bind(rados)
@@ -122,6 +133,11 @@ export class SimServer {
     const { options, log } = partsOf('rgw.a')
     const isOnlyReader = onlyReaderCheck(rados, () => ({ mons: [{ id: 'a' }], rgws: ['a'] }))
     const rgw = await startRgw({ env, rados, name: 'rgw.a', host: HOST, port: 'none', options, log, initialUser: ROOT, isOnlyReader })
+    if (this.#hasUnsettledLoss) {
+      await repairBuckets(rgw.store, {})
+      await rados.tellOsd(0, { prefix: 'clear_shards_repaired' })
+      this.#hasUnsettledLoss = false
+    }
     return { rgw, rados }
   }
 
