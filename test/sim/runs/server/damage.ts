@@ -77,7 +77,8 @@ export class BadSectors {
 
   /** Whether the damage exceeds the guaranteed run and one other sector. */
   get areMany(): boolean {
-    return this.#runSectors > TOLERATED_RUN_BLOCKS || this.#sectors.size > 1
+    const places = this.#sectors.size + (this.#runSectors > 0 ? 1 : 0)
+    return this.#runSectors > TOLERATED_RUN_BLOCKS || places > 2
   }
 
   holds({ id }: Content): boolean {
